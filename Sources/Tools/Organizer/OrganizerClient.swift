@@ -7,6 +7,8 @@ import Primitives
 /// How an `OrganizerClient` reaches its cluster. Tests put a node in memory here.
 protocol ClusterConnection {
     var nodes: [String] { get }
+    /// How many threads may make calls at once, each with a copy.
+    var threadsMax: Int { get }
     var makeCopy: @Sendable () throws -> ClusterClient { get }
     func answerOfAnyNode(to call: ClusterClient.Call) throws(CommandError) -> ClusterClient.Answer
     func wait(_ span: Milliseconds)
@@ -17,7 +19,9 @@ protocol ClusterConnection {
         _ take: @escaping (ResponseHead, [UInt8]) -> ClusterClient.Demand) throws(CommandError)
 }
 
-extension ClusterClient: ClusterConnection {}
+extension ClusterClient: ClusterConnection {
+    var threadsMax: Int { 32 }
+}
 
 /// The API calls that an organizer's commands make. Each is idempotent, so it may be retried.
 ///
@@ -49,6 +53,8 @@ struct OrganizerClient {
     }
 
     init(_ client: any ClusterConnection) { self.client = client }
+
+    var threadsMax: Int { client.threadsMax }
 
     /// Makes the same client for another thread.
     var makeCopy: @Sendable () throws -> OrganizerClient {

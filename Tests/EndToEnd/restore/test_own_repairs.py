@@ -160,7 +160,8 @@ def test_a_person_decides_whether_a_show_stays_cancelled(shop):
     ledger = shop.ledger()
     shop.store_webhooks()
     restore_for_repair(shop.cluster, shop.backup)
-    code, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
+    code, (buyer, line), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
+    assert (buyer["order_id"], "both the seats" in buyer["advice"]) == (order["order_id"], True)
     assert (code, line["advice"].endswith(f"holdfast event cancel {show}")) == (3, True)
     assert "1 of its refunds were paid out" in line["advice"]
     repairer = shop.cluster.client((shop.cluster.folder / "repair-key").read_text().strip())

@@ -307,10 +307,11 @@ struct OrderComparisonTests {
         }
         let problem = #"{"code":"limit_exceeded","detail":"Too many allotments."}"#
         let failure = try advice(.json(.unprocessableContent, problem))
+        let start = "run the command again, because this event isn't repaired"
         #expect(failure.count == 1)
-        #expect(failure[0].hasPrefix("error: Too many allotments."), "\(failure)")
-        #expect(try advice(.json(.notFound, "<html>"))[0].hasPrefix("error: "))
-        #expect(try advice(.json(.ok, "{}"), event: "evt_2")[0].hasPrefix("error: "))
+        #expect(failure[0].hasPrefix(start) && failure[0].contains("Too many"), "\(failure)")
+        #expect(try advice(.json(.notFound, "<html>"))[0].hasPrefix(start))
+        #expect(try advice(.json(.ok, "{}"), event: "evt_2").map { $0.hasPrefix(start) } == [true])
         #expect(try advice(.json(.ok, "{}"), event: "evt_3")[0].hasPrefix("create this event"))
         #expect(
             try advice(.json(.conflict, #"{"code":"seats_unavailable"}"#)) == [

@@ -9,11 +9,13 @@ struct Excuses {
     /// How far each subject's facts may differ.
     private var limits: [Standing.Subject: Int64] = [:]
     private let comparison: Comparison
-    /// The payment that had bought each ticket, for a line that knows only the payment.
-    private let purchases: [Standing.Subject: String]
+    private let before: Standing
+    /// The key of each payment before or after the loss, by its id.
+    private let keys: [String: String]
 
-    init(_ comparison: Comparison, purchases: [Standing.Subject: String]) {
-        self.purchases = purchases
+    init(_ comparison: Comparison, before: Standing, after: Standing) {
+        self.before = before
+        keys = after.keys.merging(before.keys) { _, old in old }
         self.comparison = comparison
         for line in comparison.lines {
             if let step = line.step { add(step, of: line) }
@@ -36,7 +38,7 @@ struct Excuses {
         case .cancel(let order, let seats, _):
             allow(seats, of: order)
             allowRefunds(of: order)
-        case .refund(let order, let amount, _):
+        case .refund(let order, let amount, _, _):
             allow(order.seats, of: order)
             allowRefunds(of: order, by: amount)
         case .give(let order, _), .annotate(let order, _), .eraseHolder(let order),
@@ -68,16 +70,30 @@ struct Excuses {
             .seatsNotFreed, .perhapsHonoured, .exchangedSeatsGone, .saleClosed:
             line.order.map { allowLoss(of: $0) }
         case .openPayment, .providerIsBeingAsked:
+            if line.charge != nil { allowPurchase(by: charge) }
             // An open checkout isn't among the facts, but its seats can't be blocked again.
             guard let order = line.order else { return }
             for seat in order.seats { allow(.freeSeat(show: order.event, seat)) }
         case .unclearExchange(let seats, _): line.order.map { allow(seats, of: $0) }
+        case .exchangeImpossible:
+            guard let order = line.order else { return }
+            allow(order.seats, of: order)
+            allowRefunds(of: order)
+            for payment in family(of: order).flatMap(keys(ofPaymentsOf:)) {
+                for row in comparison.charges[payment]?.refunds ?? [] {
+                    allow(.payout(row.reference))
+                }
+            }
         case .unexplainedRefund(let amount), .refundedForUnknownSeats(let amount):
             guard let order = line.order else { return }
             allow(order.seats, of: order)
             allowRefunds(of: order, by: amount)
         case .feeRefunded(let refunds, let recorded):
-            line.order.map { allowRefunds(of: $0, by: refunds - recorded) }
+            guard let order = line.order else { return }
+            allowRefunds(of: order, by: refunds - recorded)
+            for payment in keys(ofPaymentsOf: order) {
+                allow(.providersRefunds(payment), by: refunds - recorded)
+            }
         case .refundedForUnknownRefund(let amount):
             allow(.net(charge), .debt(charge), by: amount)
             for row in line.charge?.refunds ?? [] { allow(.payout(row.reference), by: amount) }
@@ -86,7 +102,8 @@ struct Excuses {
         case .payoutNotDueYet(let payout): allow(payout, of: line)
         case .payoutWasPending(let amount, _): line.order.map { allowRefunds(of: $0, by: amount) }
         case .surplusPayout(let refund, _):
-            allow(.payout(refund.reference), .net(key(ofPayment: refund.payment)), by: refund.amount)
+            allow(
+                .payout(refund.reference), .net(key(ofPayment: refund.payment)), by: refund.amount)
         case .otherCreditor(let refund, _, _), .payoutDue(let refund):
             allow(.debt(key(ofPayment: refund.payment)), by: refund.amount)
         case .refundFailed(let refund), .unusedMoneyDue(let refund, _),
@@ -94,15 +111,14 @@ struct Excuses {
             let payment = key(ofPayment: refund.payment)
             allow(.net(payment), .debt(payment), by: refund.amount)
         case .refundDue(let amount, _): allow(.debt(charge), by: amount)
-        case .chargeWithoutOrder:
-            allow(.net(charge))
-            for (ticket, payment) in purchases where payment == charge { allow(ticket) }
+        case .chargeWithoutOrder: allowPurchase(by: charge)
         case .partWithoutOrder(let amount), .refundedTooMuch(let amount):
             allow(.net(charge), by: amount)
         case .cancelledWithoutRefund: allow(.net(charge), .debt(charge))
         case .eventClosed: allow(.status(show: line.id))
         case .unreadFile, .unknownStatus, .soldAgain, .paidTwice, .bookedForOtherAmount,
-            .bookedWithoutSeller, .lostEvent, .cancellationWasScheduled, .venueRenamed,
+            .bookedWithoutSeller, .refundedButKeepsSeats, .eventFailed, .lostEvent,
+            .cancellationWasScheduled, .venueRenamed,
             .settingChanged:
             break
         }
@@ -113,6 +129,12 @@ struct Excuses {
             allow(.ticket(customer: customer(of: order.user), show: order.event, seat))
             allow(.freeSeat(show: order.event, seat))
         }
+    }
+
+    /// A line that knows only a charge stands for the money and the tickets that it has bought.
+    private mutating func allowPurchase(by charge: String) {
+        allow(.net(charge))
+        for (ticket, payment) in before.purchases where keys[payment] == charge { allow(ticket) }
     }
 
     private mutating func allow(_ payout: Payout, of line: Comparison.Line) {
@@ -127,7 +149,7 @@ struct Excuses {
 
     /// A refund may come from any payment of the orders that exchanges link.
     private mutating func allowRefunds(of order: OrderState, by amount: Int64 = 1_000_000) {
-        for payment in Set(family(of: order).flatMap(keys)) {
+        for payment in Set(family(of: order).flatMap(keys(ofPaymentsOf:))) {
             allow(.net(payment), .debt(payment), by: amount)
         }
     }
@@ -141,7 +163,7 @@ struct Excuses {
             allowRefunds(of: former)
         }
         guard let history = comparison.histories[comparison.origin(of: order.id)] else { return }
-        for payment in Set(history.record.snapshots.map(\.order).flatMap(keys)) {
+        for payment in Set(history.record.snapshots.map(\.order).flatMap(keys(ofPaymentsOf:))) {
             allow(.net(payment), .debt(payment))
         }
         for refund in history.record.refunds { allow(.payout(refund.reference)) }
@@ -158,14 +180,8 @@ struct Excuses {
     }
 
     private func keys(ofPaymentsOf order: OrderState) -> [String] {
-        order.payments.map { Standing.key(ofPayment: $0.reference ?? "", by: order.user) }
+        order.payments.compactMap { keys[$0.id] }
     }
 
-    private func key(ofPayment id: String) -> String {
-        let keys = allOrders.flatMap { order in
-            zip(order.payments, self.keys(ofPaymentsOf: order))
-                .filter { $0.0.id == id && $0.0.reference != nil }.map(\.1)
-        }
-        return keys.last ?? ""
-    }
+    private func key(ofPayment id: String) -> String { keys[id] ?? "" }
 }

@@ -1,11 +1,12 @@
 import API
 import HTTPProtocol
-import Inventory
 import NodeCore
 import NodeDirectory
 import Primitives
 import Raft
 import Testing
+
+@testable import Inventory
 
 /// A cluster of one node: the real API, core and inventory, without sockets, files or threads. Time
 /// passes only when a test says so.
@@ -51,6 +52,9 @@ final class MemoryNode {
     var firstIndex: LogIndex { log[0].index }
     var lastIndex: LogIndex { core.appliedIndex }
 
+    var time: WallTime { now.wall }
+
+    /// The node archives a show as soon as that is over. A restored node doesn't.
     convenience init(seed: UInt64) throws {
         let empty = Inventory(shardCount: 2)
         let files = empty.shards.map { RowTables($0, emptyDigest: empty.position(of: $0).digest) }
@@ -74,6 +78,7 @@ final class MemoryNode {
         settings.bootstrapIndex = index
         settings.beganWithBackup = index > .zero
         settings.beganEmpty = index == .zero
+        if index == .zero { settings.retirement.archiveAge = .zero }
         let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
         let log = RestoredLog(
             hardState: HardState(term: end.term, vote: nil), terms: LogTerms(base: end), tail: [],
@@ -84,12 +89,19 @@ final class MemoryNode {
     }
 
     /// Does what `holdfast restore --before … --repair` does, a minute later.
-    /// - Parameter index: the last entry that the new node has.
-    func restored(through index: LogIndex, repairKey: String) throws -> MemoryNode {
+    /// - Parameters:
+    ///   - index: the last entry that the new node has.
+    ///   - retiring: a show that is over, and what the new node does with it in spite of the lock,
+    ///     as version 0.6.0 does.
+    func restored(through index: LogIndex, repairKey: String, retiring: (String, Retirement)?)
+        throws -> MemoryNode
+    {
+        let later = Instant(monotonic: now.monotonic, wall: now.wall + .seconds(60))
         var (inventory, files) = first
         for entry in log where entry.index <= index { try inventory.replay(entry) }
         _ = inventory.clearScheduledCancellations()
         _ = inventory.pauseSales()
+        if let (show, how) = retiring { try inventory.retire(show, how, at: later.wall) }
         let hasKey = inventory.beginRepair(withKey: SHA256.digest(Array(repairKey.utf8)))
         try #require(hasKey)
         var loaded = Inventory(shardCount: inventory.shardCount)
@@ -99,7 +111,6 @@ final class MemoryNode {
             }
             try loaded.restore(files[number].imageAtStart())
         }
-        let later = Instant(monotonic: now.monotonic, wall: now.wall + .seconds(60))
         return try MemoryNode(loaded, files, provider, seed: random.next(), at: later)
     }
 
@@ -114,6 +125,12 @@ final class MemoryNode {
             now = now + step
             iterate()
         } while rest > .zero
+    }
+
+    /// Lets time pass in one step, and then lets the node catch up.
+    func skip(_ span: Milliseconds) {
+        now = now + span
+        pass(.seconds(2))
     }
 
     /// Lets a millisecond pass, so that the next entry has a time of its own. This is much faster
@@ -148,6 +165,11 @@ final class MemoryNode {
         }
         for call in effects.providerCalls {
             inputs.append(.provider(call.id, provider.perform(call)))
+        }
+        if !effects.coldOrderQueries.isEmpty {
+            let files = Dictionary(uniqueKeysWithValues: zip(first.inventory.shards, first.files))
+            let answers = effects.coldOrderQueries.compactMap { files[$0.shard]?.answer($0) }
+            inputs.append(.coldOrdersLoaded(answers, failed: []))
         }
         effects.removeAll()
     }
@@ -205,6 +227,22 @@ final class MemoryNode {
             if let reply = answer.take() { return reply }
             pass(Milliseconds(10))
         }
+    }
+}
+
+enum Retirement {
+    case archived, forgotten
+}
+
+extension Inventory {
+    /// Does nothing while the show has a hold, an open payment or an open refund.
+    fileprivate mutating func retire(_ show: String, _ how: Retirement, at now: WallTime) throws {
+        let step = RetireEvent(event: try #require(EventID(show)), ageMinSeconds: 0, limit: 100)
+        let shard = try #require(eventShards.firstIndex { $0.id == step.event.shard })
+        let scope = EntryScope(
+            index: eventShards[shard].appliedIndex, level: appliedLevel, venues: system.venues)
+        _ = eventShards[shard].apply(.archiveEvent(step), at: now, scope)
+        if how == .forgotten { _ = eventShards[shard].apply(.purgeEvent(step), at: now, scope) }
     }
 }
 

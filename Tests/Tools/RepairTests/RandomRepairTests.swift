@@ -9,15 +9,19 @@ struct RandomRepairTests {
     @Test(arguments: 0..<10 as Range<UInt64>)
     func everyRoundEndsAsBeforeTheLossOrWithALine(batch: UInt64) throws {
         var (count, asBefore) = (0, 0)
+        var situations: Set<Round.Situation?> = []
         for seed in batch * Self.seedsPerBatch..<(batch + 1) * Self.seedsPerBatch {
             for round in try Round.play(seed: seed) {
                 count += 1
+                situations.insert(round.situation)
                 if round.isAsBefore, round.lines.isEmpty { asBefore += 1 }
                 let diary = round.theatre.diary + round.lines.map(\.advice)
                 #expect(round.faults == [], "seed \(seed):\n\(diary.joined(separator: "\n"))")
             }
         }
-        #expect(asBefore * 10 > count * 7, "a line for everything would pass the other check")
+        #expect(asBefore * 10 > count * 6, "a line for everything would pass the other check")
+        guard batch == 0 else { return }
+        #expect(Round.Situation.allCases.filter { !situations.contains($0) } == [])
     }
 
     #if MUTANTS

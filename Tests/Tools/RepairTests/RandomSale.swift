@@ -5,7 +5,7 @@ import Primitives
 /// What buyers, sellers, staff and banks do at a theatre, by chance. Many calls are refused.
 ///
 /// Each user belongs to a *customer*, such as `ann-7` to `ann`, and orders change hands only within
-/// a customer. So a line of the repair about one customer doesn't excuse another's loss.
+/// a customer. So a seat can be followed through its handovers.
 struct RandomSale {
     private static let customers = ["ann", "bob", "cy", "dee"]
 
@@ -48,7 +48,7 @@ struct RandomSale {
     }
 
     /// A regular's orders look alike, which tests how the repair matches them. A guest has only one
-    /// order, so no line about another order can excuse its loss.
+    /// order.
     private mutating func buyer() -> String {
         chance(50) ? newGuest() : pick(Self.customers)
     }
@@ -85,7 +85,9 @@ struct RandomSale {
     }
 
     /// Moves money in a way that a provider's export shows, even if the shop never hears of it.
-    mutating func stepThatAnExportShows() throws {
+    /// - Parameter mayRefundAll: false if the order may be lost too. In an export, goodwill for all
+    ///   of an unknown order's money looks like a cancellation, so no line would tell of its seats.
+    mutating func stepThatAnExportShows(mayRefundAll: Bool = true) throws {
         let show = pick(theatre.shows)
         let live = try theatre.orders(of: show).filter { $0.orderStatus != .failed }
         let byCard = live.filter {
@@ -100,13 +102,14 @@ struct RandomSale {
         } else if !byCard.isEmpty, chance(70) {
             let order = pick(byCard)
             let path = "POST /orders/\(order.string("order_id"))"
-            let goodwill = #""amount":\#(pick([500, order.number("amount")]))"#
+            let goodwill = #""amount":\#(pick([500, mayRefundAll ? order.number("amount") : 100]))"#
             let (verb, fields) = pick([("cancel", ""), ("refunds", goodwill)])
             try theatre.attempt("\(path)/\(verb)", fields)
         } else {
             let seats = freeSeats(1, besides: live)
-            try theatre.sell(
-                seats, at: show, by: pick([.card, .shopsCard]), person(newGuest()))
+            let way: Theatre.Way = pick([.card, .shopsCard, .checkout])
+            let order = try theatre.sell(seats, at: show, by: way, person(newGuest()))
+            if let order, way == .checkout { try reportCharge(for: order) }
         }
     }
 
@@ -149,7 +152,13 @@ struct RandomSale {
                 "POST \(path)/cancel", #""seat_ids":["\#(seat)"],"refund":\#(refund)"#)
         case 4, 5:
             let amount = pick([500, 500, 700, order.number("amount")])
-            try theatre.attempt("POST \(path)/refunds", #""amount":\#(amount)"#)
+            var fields = #""amount":\#(amount)"#
+            if let former = order["exchange"]?["order_id"]?.text, chance(60),
+                let payment = try theatre.read("/orders/\(former)")["payment"]?["payment_id"]?.text
+            {
+                fields += #","payment_id":"\#(payment)""#
+            }
+            try theatre.attempt("POST \(path)/refunds", fields)
         case 6: try theatre.attempt("PATCH \(path)", friend)
         case 7:
             let number = theatre.next()

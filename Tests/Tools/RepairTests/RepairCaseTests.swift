@@ -38,7 +38,7 @@ struct RepairCaseTests {
     private func repair(_ begun: Repair? = nil) throws -> [String] {
         var repair = try begun ?? theatre.beginRepair()
         let comparison = try repair.run()
-        _ = try repair.finish(comparison, keepsPaused: [])
+        _ = try repair.finish(comparison, keepsPaused: [], unlocks: true)
         return comparison.lines.map(\.advice)
     }
 
@@ -65,7 +65,8 @@ struct RepairCaseTests {
             try theatre.ask("POST \(path(refunded))/refunds", #""amount":500"#)
             try theatre.ask("POST \(path(reissued))/reissue", person("ann"))
         }
-        let begun = try theatre.beginRepair()
+        var begun = try theatre.beginRepair()
+        try begun.readBooks()
         let requests = [
             (refunded, "refunds", #""amount":500"#, "repair-\(refunded.string("order_id"))-0-1"),
             (reissued, "reissue", person("ann"), reissued.string("order_id")),
@@ -199,6 +200,44 @@ struct RepairCaseTests {
         let lines = try repair()
         #expect(lines.count == 1 && lines[0].contains("the payment was cash"), "\(lines)")
         #expect(try theatre.read(path(order)).seatIDs == ["S-A-1"])
+    }
+
+    /// Without its `payment_id`, the refund would come from the exchange's newer payment.
+    @Test(arguments: [true, false])
+    func refundIsRepeatedFromThePaymentThatItNamed(areOrdersLost: Bool) throws {
+        var (first, second) = (JSONValue.null, JSONValue.null)
+        func buy() throws {
+            first = try sell(["S-A-1"])
+            let fields = "\(person("ann")),\(exchange("S-A-1", of: first))"
+            second = try #require(
+                try theatre.sell(["S-A-2", "S-A-3"], at: show, by: .cash, fields, as: "boss"))
+        }
+        if !areOrdersLost { try buy() }
+        try lose {
+            if areOrdersLost { try buy() }
+            let payment = first["payment"]?.string("payment_id") ?? ""
+            try theatre.ask(
+                "POST \(path(second))/refunds", #""amount":500,"payment_id":"\#(payment)""#)
+        }
+        #expect(try repair() == [])
+        #expect(try theatre.owed().map { $0.string("method") } == ["card"])
+    }
+
+    /// The operator may keep the show, because its cancellation was the mistake.
+    @Test func refundedBuyersOfARestoredShowAreNamed() throws {
+        for (seat, (user, way)) in zip(
+            Theatre.seats, [("ann", Theatre.Way.card), ("bob", .cash), ("cy", .shopsCard)])
+        {
+            try theatre.sell([seat], at: show, by: way, person(user))
+        }
+        try lose {
+            try theatre.ask("PATCH /events/\(show)", #""status":"cancelled""#)
+            theatre.node.settle()
+            let refund = try #require(try theatre.owed().first { $0.string("user_id") == "bob" })
+            try theatre.ask("POST /payments/\(refund.string("refund_id"))/refunded")
+        }
+        var repair = try theatre.beginRepair()
+        #expect(try repair.run().lines.compactMap(\.order?.user) == ["ann", "bob"])
     }
 
     // MARK: refunds that only the export shows

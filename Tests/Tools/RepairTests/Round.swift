@@ -8,6 +8,12 @@ import Primitives
 /// A theatre that has sold loses its last entries, and is repaired. It must then be as it was
 /// before the loss, except where a line tells a person about the difference.
 struct Round {
+    /// What the seeds must reach.
+    enum Situation: CaseIterable {
+        case archivedBeforeBackup, archivedBeforeRepair, archivedInLostPart
+        case cancellationLost, noRecords
+    }
+
     static let countPerSeed = 4
 
     let theatre: Theatre
@@ -16,6 +22,7 @@ struct Round {
     private let charges: [Charge]
     /// The lines that were left for a person.
     private(set) var lines: [Comparison.Line] = []
+    private(set) var situation: Situation?
     private(set) var isAsBefore = false
     /// Empty if the round has passed.
     private(set) var faults: [String] = []
@@ -23,11 +30,18 @@ struct Round {
     /// Plays a sale, and restores it to several of its entries. Now and then, the last round is a
     /// second restore, after an earlier round's theatre has gone on selling.
     static func play(seed: UInt64) throws -> [Round] {
-        var sale = RandomSale(theatre: try Theatre(seed: seed), random: PRNG(seed: ~seed))
+        let theatre = try Theatre(seed: seed, isLastNight: seed % 4 == 3)
+        var sale = RandomSale(theatre: theatre, random: PRNG(seed: ~seed))
         try sale.setUp()
         var first = sale.theatre.node.lastIndex
-        let isRecorded = sale.chance(80)
+        let isRecorded = sale.chance(75)
         var before = try sale.play(steps: 7...14, isRecorded: isRecorded)
+        if !isRecorded, sale.chance(40) {
+            // A shop that only reports its payments stores no changes. Its export can't show a
+            // till's sales, so the restore loses none.
+            first = sale.theatre.node.lastIndex
+            before = try sale.playWithoutRecords()
+        }
         var rounds: [Round] = []
         for number in 1...countPerSeed {
             if number == countPerSeed, isRecorded, sale.chance(50),
@@ -38,13 +52,16 @@ struct Round {
                 before = try sale.play(steps: 2...5, isRecorded: true)
             }
             let last = sale.theatre.node.lastIndex
+            guard last > first else { break }
             // Short losses are more likely, as in real life.
             let lostMax = min(last.distance(from: first), sale.pick([4, 8, 16, .max]))
             let kept = LogIndex(last.rawValue - UInt64(sale.random.next(in: 1...max(1, lostMax))))
             var round = Round(
                 theatre: Theatre(copying: sale.theatre), before: before,
                 charges: !isRecorded || sale.chance(30) ? before.charges : [])
-            try round.theatre.restore(through: kept)
+            let archives = theatre.isLastNight && sale.chance(40)
+            try round.theatre.restore(through: kept, retirement: archives ? .archived : nil)
+            round.situation = try round.findSituation(wasArchivedAtOnce: archives)
             let link = RepairLink(round.theatre)
             if sale.chance(15) { link.latency = Milliseconds(30) }
             if sale.chance(20) { link.writesLeft = sale.random.next(in: 1...10) }
@@ -52,6 +69,20 @@ struct Round {
             rounds.append(round)
         }
         return rounds
+    }
+
+    private func findSituation(wasArchivedAtOnce: Bool) throws -> Situation? {
+        if try theatre.isArchived(theatre.shows[1], as: theatre.repairKey) {
+            return wasArchivedAtOnce ? .archivedBeforeRepair : .archivedBeforeBackup
+        }
+        if !before.archived.isEmpty { return .archivedInLostPart }
+        if theatre.records.isEmpty { return .noRecords }
+        let shop = try theatre.decodeRecords()
+        for (show, record) in shop.events where record.cancelledAt != nil {
+            let event = try theatre.read("/events/\(show)", as: theatre.repairKey)
+            if event.eventStatus != .cancelled { return .cancellationLost }
+        }
+        return nil
     }
 
     /// Does what the runbook says. The first run may be killed.
@@ -69,7 +100,7 @@ struct Round {
                     continue
                 }
                 link.writesLeft = .max
-                _ = try repair.finish(comparison, keepsPaused: [])
+                _ = try repair.finish(comparison, keepsPaused: [], unlocks: true)
                 return comparison
             } catch {
                 guard link.writesLeft <= 0 else { throw error }
@@ -80,9 +111,10 @@ struct Round {
 
     private mutating func judge(_ comparison: Comparison) throws {
         lines = comparison.lines
-        let differences = before.differences(from: try Standing(theatre))
+        let after = try Standing(theatre)
+        let differences = before.differences(from: after)
         isAsBefore = differences.isEmpty
-        let excuses = Excuses(comparison, purchases: before.purchases)
+        let excuses = Excuses(comparison, before: before, after: after)
         var untold = differences.filter { !excuses.cover($0) }
         if !untold.isEmpty {
             let unknown = try chargesThatReconcileFinds().map(Standing.Subject.net)
@@ -130,11 +162,27 @@ extension RandomSale {
             if chance(60) { theatre.node.settle() }
             if chance(readingChance) { try theatre.readChanges() }
         }
+        if theatre.isLastNight, chance(70) { try playAfterTheShow() }
         let standing = try Standing(theatre)
         try theatre.readChanges()
         try theatre.decodeRecords()
         if isRecorded { return standing }
         try stepThatAnExportShows()
+        return try Standing(theatre)
+    }
+
+    /// The node archives the show unless something is still open. Its orders can then still change.
+    private mutating func playAfterTheShow() throws {
+        theatre.node.skip(Theatre.timeToCurtain)
+        for _ in 0..<random.next(in: 0...4) { try step() }
+    }
+
+    fileprivate mutating func playWithoutRecords() throws -> Standing {
+        theatre.records = []
+        for _ in 0..<random.next(in: 2...6) {
+            try stepThatAnExportShows(mayRefundAll: false)
+            theatre.node.settle()
+        }
         return try Standing(theatre)
     }
 }

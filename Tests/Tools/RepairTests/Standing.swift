@@ -36,8 +36,11 @@ struct Standing {
     /// The rows of the shows' payments and refunds.
     private var ledger: [JSONValue] = []
     private let provider: CardProvider
-    /// The payment that has bought each ticket.
+    private(set) var archived: Set<String> = []
+    /// The id of the payment that has bought each ticket.
     private(set) var purchases: [Subject: String] = [:]
+    /// The key of each payment, by its id.
+    private(set) var keys: [String: String] = [:]
 
     /// First lets the node and its provider finish their work.
     init(_ theatre: Theatre) throws {
@@ -55,10 +58,13 @@ struct Standing {
             let event = try theatre.read("/events/\(show)")
             add(.status(show: show), event.string("status"))
             add(.price(show: show), "", event["prices"]?.number("S") ?? 0)
+            if try theatre.isArchived(show) { archived.insert(show) }
             // Until a sale resumes, the repair's allotment keeps its seats, and no wish gets any.
-            if event.eventStatus == .onSale { try addFreeSeats(of: show, theatre) }
-            for order in try theatre.orders(of: show) { addSeats(of: order) }
+            if event.eventStatus == .onSale, !archived.contains(show) {
+                try addFreeSeats(of: show, theatre)
+            }
             ledger += try theatre.read("/events/\(show)/payments").list("data")
+            for order in try theatre.orders(of: show) { addSeats(of: order) }
         }
         addLedger()
         for refund in owed {
@@ -76,7 +82,7 @@ struct Standing {
     }
 
     /// A payment's reference, and also its customer if other payments have the same reference.
-    static func key(ofPayment reference: String, by user: String) -> String {
+    private static func key(ofPayment reference: String, by user: String) -> String {
         ["", "box office: cash"].contains(reference)
             ? "\(reference) of \(customer(of: user))" : reference
     }
@@ -85,6 +91,14 @@ struct Standing {
     func differences(from later: Standing) -> [Difference] {
         if facts == later.facts { return [] }
         return Set(facts.keys).union(later.facts.keys).compactMap { fact in
+            // An archived show has no free seats, and its terms no longer matter.
+            switch fact.subject {
+            case .freeSeat(let show, _) where archived.union(later.archived).contains(show),
+                .status(let show) where later.archived.contains(show),
+                .price(let show) where later.archived.contains(show):
+                return nil
+            default: break
+            }
             let (old, new) = (facts[fact] ?? 0, later.facts[fact] ?? 0)
             let text = "\(fact.subject) \(fact.text): \(old), now \(new)"
             return old == new
@@ -161,7 +175,7 @@ struct Standing {
                 customer: customer(of: order), show: order.string("event_id"),
                 seat.string("seat_id"))
             add(ticket, text)
-            purchases[ticket] = order["payment"]?["reference"]?.text
+            purchases[ticket] = order["payment"]?.string("payment_id")
         }
     }
 
@@ -172,6 +186,7 @@ struct Standing {
             if row["refund_id"] == nil { payment = row }
             let key = Self.key(
                 ofPayment: payment.string("reference"), by: payment.string("user_id"))
+            keys[payment.string("payment_id")] = key
             for movement in row.list("movements") {
                 let amount = movement.number("amount")
                 add(.net(key), customer(of: row), amount)

@@ -10,9 +10,11 @@ import Testing
 /// and repairs.
 final class Theatre {
     static let seats = (1...6).map { "S-A-\($0)" }
+    static let timeToCurtain = Milliseconds.seconds(20)
 
     private(set) var node: MemoryNode
     private(set) var shows: [String] = []
+    let isLastNight: Bool
     /// What the first show has.
     var (hasWaitingList, hasPresale) = (false, false)
     /// The shop's copy of `GET /changes`.
@@ -24,14 +26,18 @@ final class Theatre {
     /// Every write and its status, to explain a failure.
     var diary: [String] = []
 
-    init(seed: UInt64 = 1) throws {
+    /// - Parameter isLastNight: whether the second show begins in a few seconds.
+    init(seed: UInt64 = 1, isLastNight: Bool = false) throws {
+        self.isLastNight = isLastNight
         node = try MemoryNode(seed: seed)
         let rows = #"[{"id":"A","seats":{"from":1,"to":\#(Self.seats.count)}}]"#
         let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
         let venue = try ask("POST /venues", hall).string("venue_id")
         for (name, price) in [("Hamlet", 4_000), ("Tosca", 3_000)] {
+            let isSoon = isLastNight && name == "Tosca"
+            let start = isSoon ? (node.time + Self.timeToCurtain).text : "2030-01-16T19:30:00Z"
             let show = #"""
-                "name":"\#(name)","venue_id":"\#(venue)","starts_at":"2030-01-16T19:30:00Z",
+                "name":"\#(name)","venue_id":"\#(venue)","starts_at":"\#(start)",
                 "currency":"EUR","prices":{"S":\#(price)},"ticket_types":[
                 {"id":"adult","name":"Adult"},{"id":"child","name":"Child","prices":{"S":1500}}]
                 """#
@@ -43,6 +49,7 @@ final class Theatre {
     init(copying other: Theatre) {
         node = other.node
         shows = other.shows
+        isLastNight = other.isLastNight
         (hasWaitingList, hasPresale) = (other.hasWaitingList, other.hasPresale)
         records = other.records
         decoded = other.decoded
@@ -96,6 +103,10 @@ final class Theatre {
         return answer
     }
 
+    func isArchived(_ show: String, as key: String = MemoryNode.organizer) throws -> Bool {
+        try node.send("GET /events/\(show)/seatmap", [], key: key).status == .gone
+    }
+
     /// Lets the shop store the changes that it doesn't have yet.
     func readChanges() throws {
         let page = try read("/changes?limit=1000&after=\(cursor)")
@@ -112,12 +123,15 @@ final class Theatre {
 
     // MARK: disaster
 
-    /// - Parameter index: the last entry that the restore keeps.
-    func restore(through index: LogIndex) throws {
+    /// - Parameters:
+    ///   - index: the last entry that the restore keeps.
+    ///   - retirement: what happens to the second show before the repair begins.
+    func restore(through index: LogIndex, retirement: Retirement? = nil) throws {
         let number = UInt128(next())
         repairKey = KnownKeys.newKey { number }
-        diary.append("restored through \(index.rawValue)")
-        node = try node.restored(through: index, repairKey: repairKey)
+        diary.append("restored through \(index.rawValue)\(retirement == nil ? "" : ", retiring")")
+        node = try node.restored(
+            through: index, repairKey: repairKey, retiring: retirement.map { (shows[1], $0) })
         cursor = try read("/changes?rewind=restore", as: repairKey).string("next")
     }
 
@@ -143,12 +157,16 @@ final class RepairLink: ClusterConnection {
     var latency: Milliseconds?
     /// After this many further writes, the command is killed before it gets the answer.
     var writesLeft = Int.max
+    /// Whether a call, such as `GET /events`, fails with an internal error.
+    var fails: (String) -> Bool = { _ in false }
     private(set) var readCount = 0
 
     init(_ theatre: Theatre) { self.theatre = theatre }
 
     func answerOfAnyNode(to call: ClusterClient.Call) throws(CommandError) -> ClusterClient.Answer {
         let line = "\(call.method.name) \(call.url)"
+        guard writesLeft > 0 else { throw .nodeUnavailable("killed") }
+        guard !fails(line) else { throw .nodeUnavailable("The disk has failed.") }
         var headers = ""
         for (name, value) in call.headers { headers += "\(name): \(value)\r\n" }
         if let latency { theatre.node.pass(latency) } else { theatre.node.blink() }
@@ -181,6 +199,7 @@ final class RepairLink: ClusterConnection {
     func wait(_ span: Milliseconds) { theatre.node.pass(span) }
 
     let nodes = ["memory"]
+    let threadsMax = 1
     func groups(at url: String) -> ReachedGroups { ReachedGroups() }
     func groupsThatKnowKey(at url: String) -> ReachedGroups { ReachedGroups() }
 

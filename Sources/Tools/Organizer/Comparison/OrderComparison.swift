@@ -31,7 +31,9 @@ enum OrderComparison {
             "do everything that needs no decision. With the key of `restore --repair`, then",
             "resume the sales and end the lock. Exits with 3 if lines are left for you. After any",
             "other failure, run it again"),
-        .option("--unlock", "with --apply: end the lock even if lines are left"),
+        .option(
+            "--unlock",
+            "with --apply: end the lock even if lines are left. Events with errors stay paused"),
         .option(
             "--keep-paused ID", "with --apply: don't resume this event's sale. You can give several"
         ).repeatable,
@@ -62,7 +64,8 @@ enum OrderComparison {
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         var (repair, summary) = try prepare(arguments)
-        let comparison = try repair.run()
+        let unlocks = arguments.has("--unlock")
+        let comparison = try repair.run(unlocksAfterFailure: unlocks)
         let lines = comparison.lines
         let codes = repair.keeper?.codes ?? [:]
         let applies = arguments.has("--apply")
@@ -81,7 +84,7 @@ enum OrderComparison {
         func say(_ text: String) {
             arguments.form == .json ? writeToStandardError(text) : writeToStandardOutput(text)
         }
-        guard lines.isEmpty || arguments.has("--unlock") else {
+        guard lines.isEmpty || unlocks else {
             let command = shellLine(CommandLine.arguments.dropFirst() + ["--unlock"])
             let locked =
                 "Shops and tills stay locked out. To resume the sales and end the lock in spite of "
@@ -101,7 +104,8 @@ enum OrderComparison {
                 "Admissions since the backup are lost, so those tickets get in once more. Tell the "
                     + "door, also that orders that were sold again have new ticket codes.\n")
         }
-        say(try repair.finish(comparison, keepsPaused: arguments.values("--keep-paused")))
+        let keepsPaused = arguments.values("--keep-paused")
+        say(try repair.finish(comparison, keepsPaused: keepsPaused, unlocks: unlocks))
         return ExitCode.success
     }
 

@@ -4,8 +4,7 @@ import Primitives
 import Synchronization
 import SystemIO
 
-/// Books the orders of `holdfast order import`, each with a hold and a commit. It uses several
-/// threads, so that many orders share one write to the nodes' logs.
+/// Books the orders of `holdfast order import`, each with a hold and a commit.
 final class ImportWorkers: Sendable {
     /// The bodies of one order's two requests.
     struct Job: Sendable {
@@ -14,18 +13,9 @@ final class ImportWorkers: Sendable {
         let commit: [UInt8]
     }
 
-    private struct Progress {
-        var started = 0
-        var booked = 0
-        var failure: CommandError?
-        var reportedAt = SystemClock.monotonicNow()
-    }
-
-    private static let threadCount = 32
-
     private let jobs: [Job]
     private let event: String
-    private let progress = Mutex(Progress())
+    private let progress = Mutex((booked: 0, reportedAt: SystemClock.monotonicNow()))
 
     init(_ jobs: [Job], event: String) {
         self.jobs = jobs
@@ -34,40 +24,16 @@ final class ImportWorkers: Sendable {
 
     /// Returns once every order is booked. After a failure, no further order is begun.
     func run(like client: OrganizerClient) throws {
-        let makeClient = client.makeCopy
-        var threads: [Thread] = []
-        for _ in 0..<min(Self.threadCount, jobs.count) {
+        defer {
+            let booked = progress.withLock { $0.booked }
+            if booked > 0 { report(booked) }
+        }
+        _ = try client.inParallel(jobs) { job, client in
             do {
-                threads.append(try Thread.start(name: "import") { self.work(makeClient) })
+                try self.book(job, client)
             } catch {
-                if threads.isEmpty { throw error }
+                throw CommandError("line \(job.line): \(error)")
             }
-        }
-        for thread in threads { thread.join() }
-        let (booked, failure) = progress.withLock { ($0.booked, $0.failure) }
-        if booked > 0 { report(booked) }
-        if let failure { throw failure }
-    }
-
-    private func work(_ makeClient: () throws -> OrganizerClient) {
-        var job: Job?
-        do {
-            let client = try makeClient()
-            while let next = takeJob() {
-                job = next
-                try book(next, client)
-            }
-        } catch {
-            let failure = CommandError((job.map { "line \($0.line): " } ?? "") + "\(error)")
-            progress.withLock { $0.failure = $0.failure ?? failure }
-        }
-    }
-
-    private func takeJob() -> Job? {
-        progress.withLock { progress in
-            guard progress.failure == nil, progress.started < jobs.count else { return nil }
-            progress.started += 1
-            return jobs[progress.started - 1]
         }
     }
 

@@ -15,19 +15,26 @@ struct BookReader {
 
     private let client: OrganizerClient
     private let shop: ShopRecords
+    private let named: [String]
     private var cursors: [Cursor] = []
     private(set) var books = ClusterBooks()
 
-    /// Reads all events that the cluster lists, and those that the shop's records name.
     /// - Parameter named: further events that the user has named. A missing one is an error.
     init(_ client: OrganizerClient, named: [String], _ shop: ShopRecords) throws {
         self.client = client
         self.shop = shop
+        self.named = named
         try readLock()
         for event in named { _ = try client.read(path("/events", event)) }
+    }
+
+    /// Reads all events that the cluster lists, and those that the shop's records name, unless it
+    /// has done so before.
+    mutating func readAll() throws {
+        guard cursors.isEmpty else { return }
         let listed = try client.listInAllGroups("/events", [("limit", "200"), ("listed", "any")])
         try readSales(of: shop.eventIDs.union(named).union(listed.map { EventState($0).id }))
-        for (id, lost) in shop.events where books.events[id] == nil {
+        for (id, lost) in shop.events where books.events[id] == nil && books.errors[id] == nil {
             let hasVenue = try client.readIfKnown(path("/venues", lost.state.venue)) != nil
             books.findReplacement(of: lost.state, in: shop.organization(of: id), hasVenue: hasVenue)
         }
@@ -61,8 +68,29 @@ struct BookReader {
         }
     }
 
+    /// Records that a request about this event has failed, so that the repair can go on with the
+    /// others. Throws the error instead if the cluster as a whole doesn't answer.
+    mutating func record(_ error: any Error, of event: String) throws {
+        guard client.isReachable else { throw error }
+        if (error as? CommandError)?.problem == .eventArchived, var sale = books.sales[event] {
+            // Version 0.6.0 archives events even during a repair.
+            sale.isArchived = true
+            books.update([sale])
+        } else {
+            books.errors[event] = "\(error)"
+        }
+    }
+
     private mutating func readSales(of events: Set<String>) throws {
-        books.update(try events.sorted().compactMap(readSale))
+        var sales: [ClusterBooks.Sale] = []
+        for id in events.sorted() where books.errors[id] == nil {
+            do {
+                if let sale = try readSale(of: id) { sales.append(sale) }
+            } catch {
+                try record(error, of: id)
+            }
+        }
+        books.update(sales)
     }
 
     /// Nil if the cluster doesn't have the event.
@@ -75,7 +103,13 @@ struct BookReader {
             event: EventState(try client.read(path("/events", id)).document ?? .null),
             log: try client.list(path("/events", id, "/log")).map(ClusterBooks.LogEntry.init),
             orders: orders, ledger: rows.map(ClusterBooks.LedgerRow.init))
-        if shop.offers[id] != nil, sale.event.status.isOnSaleOrPaused {
+        do throws(CommandError) {
+            // An event's document doesn't show that it is archived, but its seat map is gone.
+            _ = try client.read(path("/events", id, "/seatmap?include=availability"))
+        } catch {
+            sale.isArchived = error.problem == .eventArchived || books.isArchived(id)
+        }
+        if shop.offers[id] != nil, sale.event.status.isOnSaleOrPaused, !sale.isArchived {
             let open = try client.listIfKnown(path("/events", id, "/wishes/open")) ?? []
             let waiting = open.map(WishOverview.init).filter { $0.state == .waiting }
             sale.waitingWishes = Set(waiting.compactMap(\.id))
@@ -101,4 +135,9 @@ struct BookReader {
             }
         }
     }
+}
+
+extension OrganizerClient {
+    /// Whether the cluster answers a request that isn't about one event.
+    var isReachable: Bool { (try? read("/events?limit=1")) != nil }
 }

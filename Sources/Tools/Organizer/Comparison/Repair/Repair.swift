@@ -12,8 +12,9 @@ import SystemIO
 /// has A-2, and cancels that seat. The third round finds nothing left to do.
 struct Repair {
     typealias StepID = Comparison.StepID
+    private typealias Sale = (id: StepID, booking: Booking)
 
-    /// The most holds that one round makes before it commits them, so that none expires.
+    /// The most holds that are made before they are committed, so that none expires.
     private static let holdsMax = 500
     /// How long to wait before refused steps are tried again. An exchange between two events, and
     /// its refund, take the cluster a few more log entries.
@@ -50,14 +51,17 @@ struct Repair {
         keeper = input.allotment.map { SeatKeeper(client, allotment: $0, lock: books.lock) }
     }
 
+    mutating func readBooks() throws { try reader.readAll() }
+
     /// - Returns: the last comparison, whose lines are those that are left.
     mutating func run() throws -> Comparison {
+        try readBooks()
         // Whether a step has succeeded since the refused steps were last given another try.
         var hasProgressed = false
         var waitsLeft = Self.waitsMax
         while true {
             var comparison = Comparison(input, books)
-            try keepSeats(&comparison)
+            guard try keepSeats(&comparison) else { continue }
             let steps = comparison.nextSteps(in: scope, except: taken.union(refusals.keys))
             if !steps.isEmpty {
                 let count = taken.count
@@ -101,11 +105,11 @@ struct Repair {
             guard let step = comparison.relaxation(ofEvent: id, for: orders),
                 relaxedEvents.insert(id).inserted
             else { continue }
-            do {
-                try step.take(with: client)
-            } catch let failure as CommandError where failure.isRefusal {
-                continue
+            var isTaken = false
+            try isolating(id) { repair in
+                isTaken = try orRefusal { try step.take(with: repair.client) }.refusal == nil
             }
+            guard isTaken else { continue }
             // Forget the steps taken for this event, so that its settings can be set back.
             taken = taken.filter { $0.line != id }
             hasChanged = true
@@ -113,29 +117,43 @@ struct Repair {
         return hasChanged
     }
 
-    /// Sets the seats of lost orders aside. If an order's event is archived, or somebody is buying
-    /// its seats, its line gets a finding in place of its step.
-    private mutating func keepSeats(_ comparison: inout Comparison) throws {
-        for booking in comparison.bookings {
-            do {
-                try keeper?.keep(booking, comparison)
-            } catch let failure as CommandError {
-                let findings: [ProblemCode?: Finding] = [
-                    .eventArchived: .eventArchived, .seatsUnavailable: .seatsContested,
-                ]
-                guard let finding = findings[failure.problem] else {
-                    throw CommandError(
-                        "\(failure)\n  This happened at \(booking.order.id). Run the command "
-                            + "again. Until it succeeds, you can't know who gets seats. Seats that "
-                            + "it has set aside stay that way")
-                }
-                for (index, line) in comparison.lines.enumerated() {
-                    guard case .honour(let own, _)? = line.step, own.order.id == booking.order.id
-                    else { continue }
-                    comparison.lines[index].replaceStep(by: finding)
-                }
-            }
+    /// Works on one event. An error ends the work on that event, but not on the others.
+    /// - Returns: false after an error.
+    @discardableResult
+    private mutating func isolating(_ event: String, _ work: (inout Self) throws -> Void) throws
+        -> Bool
+    {
+        guard books.errors[event] == nil else { return false }
+        do {
+            try work(&self)
+            return true
+        } catch {
+            guard books.events[event] != nil else { throw error }
+            try reader.record(error, of: event)
+            return false
         }
+    }
+
+    /// Sets the seats of lost orders aside. If somebody is buying an order's seats, its line gets a
+    /// finding in place of its step.
+    /// - Returns: false if an event has had an error, which outdates the comparison.
+    private mutating func keepSeats(_ comparison: inout Comparison) throws -> Bool {
+        var contested: Set<String> = []
+        var isCurrent = true
+        let byEvent = Dictionary(grouping: comparison.bookings, by: \.order.event)
+        for (id, bookings) in byEvent.sorted(by: { $0.key < $1.key }) {
+            let isKept = try isolating(id) {
+                contested.formUnion(try $0.keeper?.keep(bookings, in: id, comparison) ?? [])
+            }
+            isCurrent = isCurrent && isKept
+        }
+        for index in comparison.lines.indices {
+            guard case .honour(let booking, _)? = comparison.lines[index].step,
+                contested.contains(booking.order.id)
+            else { continue }
+            comparison.lines[index].replaceStep(by: .seatsContested)
+        }
+        return isCurrent
     }
 
     /// Takes these steps, beginning with the sales. Other steps may free seats that a
@@ -149,25 +167,33 @@ struct Repair {
                     + "it. A repeated cancellation makes its refund due again until this command "
                     + "closes it. If they aren't stopped, they may pay it twice.\n")
         }
-        var sales: [(id: StepID, booking: Booking)] = []
+        var sales: [Sale] = []
         var others: [Comparison.PlannedStep] = []
-        for (id, step) in steps {
-            guard case .honour(let booking, _) = step else {
-                others.append((id, step))
+        for planned in steps {
+            guard case .honour(let booking, _) = planned.step else {
+                others.append(planned)
                 continue
             }
-            if sales.count < Self.holdsMax { sales.append((id, booking)) }
+            sales.append((planned.id, booking))
         }
-        try sell(sales)
-        for (id, step) in others {
-            let isTaken = try attempt(id) { [client, secretFile] in
-                try step.take(with: client, secretFile: secretFile)
-            }
-            guard isTaken else { continue }
-            taken.insert(id)
-            if case .eraseUser(let user) = step { input.erasedUsers.insert(user) }
-            if case .revokeKey = step { try reader.readLock() }
+        // An exchange frees seats too, so a round has one batch of exchanges, after all others.
+        let plain = sales.filter { $0.booking.former == nil }
+        for batch in plain.sorted(by: { $0.booking.order.event < $1.booking.order.event })
+            .chunks(of: Self.holdsMax)
+        {
+            try sell(batch)
         }
+        try sell(Array(sales.filter { $0.booking.former != nil }.prefix(Self.holdsMax)))
+        for (id, step, event) in others {
+            try isolating(event) { try $0.take(step, id) }
+        }
+    }
+
+    private mutating func take(_ step: Step, _ id: StepID) throws {
+        let result = try orRefusal { try step.take(with: client, secretFile: secretFile) }
+        guard record(result, of: id) else { return }
+        if case .eraseUser(let user) = step { input.erasedUsers.insert(user) }
+        if case .revokeKey = step { try reader.readLock() }
     }
 
     /// Sells lost orders again: first all holds, then all commits.
@@ -175,41 +201,43 @@ struct Repair {
     /// A paused sale refuses new holds, but lets existing holds be paid. So under the lock, which
     /// keeps the public out, the sale is opened for the holds and then paused again. Without the
     /// lock, a person must resume the sale.
-    private mutating func sell(_ sales: [(id: StepID, booking: Booking)]) throws {
-        guard let keeper else { return }
-        var holds: [(id: StepID, booking: Booking, hold: NewHold)] = []
+    private mutating func sell(_ sales: [Sale]) throws {
+        var holds: [String: [(sale: Sale, hold: NewHold)]] = [:]
         let byEvent = Dictionary(grouping: sales, by: \.booking.order.event)
         for (id, sales) in byEvent.sorted(by: { $0.key < $1.key }) {
-            let event = books.events[id]
-            let opens = books.lock.covers(id) && event?.status.isOnSaleOrPaused == true
-            // If the event can't be opened, its holds fail with the reason.
-            if opens { try? set(.onSale, ofEvent: id, as: RepairLock.opener) }
-            for (step, booking) in sales {
-                _ = try attempt(step) {
-                    let hold = try keeper.hold(booking, seconds: event?.holdSecondsMax)
-                    holds.append((step, booking, hold))
-                }
-            }
-            if opens { try set(.paused, ofEvent: id, as: RepairLock.opener) }
+            try isolating(id) { holds[id] = try $0.hold(sales, in: id) }
         }
-        for (step, booking, hold) in holds {
-            if try attempt(step, { try keeper.commit(hold, as: booking) }) {
-                taken.insert(step)
-            } else {
-                _ = try? client.sendWrite(.delete, path("/reservations", hold.id))
+        for (id, holds) in holds.sorted(by: { $0.key < $1.key }) {
+            try isolating(id) { repair in
+                let results = try repair.client.inParallel(holds) { job, client in
+                    try orRefusal { try SeatKeeper.commit(job.hold, as: job.sale.booking, client) }
+                }
+                for (job, result) in zip(holds, results)
+                where !repair.record(result, of: job.sale.id) {
+                    _ = try? repair.client.sendWrite(.delete, path("/reservations", job.hold.id))
+                }
             }
         }
     }
 
-    /// - Returns: false if the cluster refuses the step. Its line then tells why.
-    private mutating func attempt(_ step: StepID, _ act: () throws -> Void) throws -> Bool {
-        do {
-            try act()
-            return true
-        } catch let failure as CommandError where failure.isRefusal {
-            refusals[step] = failure.reason
-            return false
+    private mutating func hold(_ sales: [Sale], in id: String) throws -> [(Sale, NewHold)] {
+        let event = books.events[id]
+        let opens = books.lock.covers(id) && event?.status.isOnSaleOrPaused == true
+        if opens { try set(.onSale, ofEvent: id, as: RepairLock.opener) }
+        let bookings = sales.map(\.booking)
+        let results = try keeper?.hold(bookings, in: id, seconds: event?.holdSecondsMax) ?? []
+        if opens { try set(.paused, ofEvent: id, as: RepairLock.opener) }
+        return zip(sales, results).compactMap { sale, result in
+            refusals[sale.id] = result.refusal?.reason
+            return try? (sale, result.get())
         }
+    }
+
+    /// - Returns: false if the cluster has refused the step. Its line then tells why.
+    private mutating func record(_ result: Result<Void, CommandError>, of step: StepID) -> Bool {
+        refusals[step] = result.refusal?.reason
+        if result.refusal == nil { taken.insert(step) }
+        return result.refusal == nil
     }
 
     private func set(_ status: APIEventStatus, ofEvent id: String, as seller: Seller? = nil) throws
@@ -220,31 +248,72 @@ struct Repair {
 
     /// Gives the kept seats that no order needs back to the public. Under the lock, also resumes
     /// the sales that the restore has paused, and ends the lock.
+    /// - Parameter unlocks: whether the lock ends even if an event has had an error.
     /// - Returns: what it has done, for the operator.
-    func finish(_ comparison: Comparison, keepsPaused: [String]) throws -> String {
+    mutating func finish(_ comparison: Comparison, keepsPaused: [String], unlocks: Bool) throws
+        -> String
+    {
         var summary = ""
         let eventsWithUnsoldOrders = Set(comparison.bookings.map(\.order.event))
         let sold = input.shop.eventIDs.union(books.replacements.values)
-        for event in books.events.values.sorted(by: { $0.id < $1.id }) {
-            if sold.contains(event.id), !eventsWithUnsoldOrders.contains(event.id) {
-                try keeper?.close(in: event.id)
+        for event in books.events.values.sorted(by: { $0.id < $1.id })
+        where !books.isArchived(event.id) {
+            try isolating(event.id) { repair in
+                if sold.contains(event.id), !eventsWithUnsoldOrders.contains(event.id) {
+                    try repair.keeper?.close(in: event.id)
+                }
+                summary += try repair.resume(event, comparison, keepsPaused.contains(event.id))
             }
-            guard books.lock.covers(event.id), event.status.isOnSaleOrPaused else {
-                continue
-            }
-            let name = "\(event.id) (\(event.name.lineForTerminal))"
-            let isKept = keepsPaused.contains(event.id)
-            let opens = !isKept && comparison.resumes(event, in: scope)
-            // A sale is open after `restore --open`, or if a run was killed while it had opened it.
-            let status: APIEventStatus = opens ? .onSale : .paused
-            if event.status != status { try set(status, ofEvent: event.id) }
-            let reason =
-                isKept ? "as you have asked" : "because it wasn't on sale before the restore"
-            summary += opens ? "\(name) is on sale again.\n" : "\(name) stays paused, \(reason).\n"
         }
-        guard books.lock.isHeld else { return "" }
+        for (id, error) in books.errors.sorted(by: { $0.key < $1.key }) {
+            let state = books.lock.covers(id) ? pause(id) : "\(id) is unfinished"
+            summary += "\(state), because of this error: \(error)\n"
+        }
+        guard unlocks || books.errors.isEmpty else {
+            throw CommandError(summary + "Run the command again, or add --unlock")
+        }
+        guard books.lock.isHeld else { return summary }
         try endLock()
         return summary + "The repair is finished, and its key is revoked.\n"
+    }
+
+    private func resume(_ event: EventState, _ comparison: Comparison, _ isKept: Bool) throws
+        -> String
+    {
+        guard books.lock.covers(event.id), event.status.isOnSaleOrPaused else { return "" }
+        let name = "\(event.id) (\(event.name.lineForTerminal))"
+        let opens = !isKept && comparison.resumes(event, in: scope)
+        // A sale is open after `restore --open`, or if a run was killed while it had opened it.
+        let status: APIEventStatus = opens ? .onSale : .paused
+        if event.status != status { try set(status, ofEvent: event.id) }
+        let reason = isKept ? "as you have asked" : "because it wasn't on sale before the restore"
+        return opens ? "\(name) is on sale again.\n" : "\(name) stays paused, \(reason).\n"
+    }
+
+    /// Pauses an event after an error, which may have come while the sale was open for holds. A
+    /// later run can still tell from the event's log whether it should be on sale.
+    private func pause(_ id: String) -> String {
+        let isPaused = (try? set(.paused, ofEvent: id, as: RepairLock.opener)) != nil
+        return isPaused ? "\(id) stays paused" : "\(id) may not be paused, so check it"
+    }
+
+    /// Like `run()`, but for `--unlock`. After a failure that isn't about one event, any event may
+    /// lack orders, so all of them stay paused.
+    mutating func run(unlocksAfterFailure: Bool) throws -> Comparison {
+        do {
+            return try run()
+        } catch {
+            guard unlocksAfterFailure, books.lock.isHeld, client.isReachable else { throw error }
+            let open = books.events.values.filter(\.status.isOnSaleOrPaused).map(\.id)
+            for id in Set(open).union(books.errors.keys).sorted()
+            where books.lock.covers(id) && !books.isArchived(id) {
+                report(pause(id) + ".\n")
+            }
+            try endLock()
+            throw CommandError(
+                "\(error)\n  The lock has ended, but no sale was resumed. Run the command again "
+                    + "with an administrator's key, before you resume them")
+        }
     }
 
     private func endLock() throws {

@@ -27,6 +27,7 @@ struct SeatKeeper {
     private let allotment: String
     private let lock: RepairLock
     private let asideCode = SeatKeeper.randomCode()
+    private var eventsWithAside: Set<String> = []
     /// The organizer's allotment that each seat belongs to, by event and seat.
     private var homes: [String: [String: Allotment]] = [:]
     /// The code of the repair's allotment, by event.
@@ -40,17 +41,44 @@ struct SeatKeeper {
         self.lock = lock
     }
 
-    /// Puts the booking's free seats into the allotment, where they return to after a cancellation.
-    mutating func keep(_ booking: Booking, _ comparison: Comparison) throws {
-        let event = booking.order.event
+    /// Puts the free seats of an event's bookings into the allotment, where they return to after a
+    /// cancellation.
+    /// - Returns: the ids of the orders whose seats somebody is buying.
+    mutating func keep(_ bookings: [Booking], in event: String, _ comparison: Comparison) throws
+        -> [String]
+    {
         let books = comparison.books
         try open(event)
         if homes[event] == nil { homes[event] = try findHomes(in: event, comparison) }
-        let seats = booking.seatsToKeep.filter {
-            books.owners[[event, $0]] == nil && !keptSeats.contains([event, $0])
+        var seatsByAllotment: [String: [String]] = [:]
+        var listed: Set<String> = []
+        for booking in bookings {
+            let seats = booking.seatsToKeep.filter {
+                books.owners[[event, $0]] == nil && !keptSeats.contains([event, $0])
+                    && listed.insert($0).inserted
+            }
+            guard !seats.isEmpty else { continue }
+            seatsByAllotment[try home(of: booking.order).name, default: []] += seats
         }
-        guard !seats.isEmpty else { return }
-        let name = try home(of: booking.order).name
+        do {
+            for (name, seats) in seatsByAllotment.sorted(by: { $0.key < $1.key }) {
+                for part in seats.chunks(of: Step.blockedSeatsMax) {
+                    try put(part, of: event, into: name, books)
+                }
+            }
+            return []
+        } catch let failure as CommandError where failure.problem == .seatsUnavailable {
+            // One taken seat fails the whole request, so find its order by halving.
+            guard bookings.count > 1 else { return bookings.map(\.order.id) }
+            return try bookings.chunks(of: (bookings.count + 1) / 2).flatMap {
+                try keep($0, in: event, comparison)
+            }
+        }
+    }
+
+    private mutating func put(
+        _ seats: [String], of event: String, into name: String, _ books: ClusterBooks
+    ) throws {
         let block = Step.block(event, seats, .allotted(name))
         do {
             try block.take(with: client)
@@ -86,7 +114,7 @@ struct SeatKeeper {
     }
 
     /// The allotment from which to sell the order again.
-    private func home(of order: OrderState) throws -> Allotment {
+    private mutating func home(of order: OrderState) throws -> Allotment {
         guard let home = order.listedSeats.compactMap({ homes[order.event]?[$0] }).first else {
             return Allotment(name: allotment, code: codes[order.event])
         }
@@ -95,10 +123,13 @@ struct SeatKeeper {
         return try lock.covers(order.event) ? home : openAside(in: order.event)
     }
 
-    private func openAside(in event: String) throws -> Allotment {
-        let start = JSONValue.string(WallTime(0).text)
-        let terms: JSONValue = .fields(["code": .string(asideCode), "opens_at": start])
-        try put(terms, in: event, name: OwnAllotment.aside)
+    private mutating func openAside(in event: String) throws -> Allotment {
+        if !eventsWithAside.contains(event) {
+            let start = JSONValue.string(WallTime(0).text)
+            let terms: JSONValue = .fields(["code": .string(asideCode), "opens_at": start])
+            try put(terms, in: event, name: OwnAllotment.aside)
+            eventsWithAside.insert(event)
+        }
         return Allotment(name: OwnAllotment.aside, code: asideCode)
     }
 
@@ -154,29 +185,41 @@ struct SeatKeeper {
         }
     }
 
-    /// Holds the kept seats with the prices, ticket types and names of the lost order. This is the
-    /// only request of a repair that needs an open sale.
-    func hold(_ booking: Booking, seconds: Int64?) throws -> NewHold {
-        let home = try self.home(of: booking.order)
-        do {
-            return try hold(booking, from: home, seconds: seconds)
-        } catch let failure as CommandError
-            where home.name != allotment
-            && [.notOnSale, .admissionRequired].contains(failure.problem)
-        {
-            // The organizer's allotment doesn't admit this hold, so sell from another.
-            return try hold(booking, from: try openAside(in: booking.order.event), seconds: seconds)
+    /// Holds the kept seats of an event's bookings with the prices, ticket types and names of the
+    /// lost orders. This is the only request of a repair that needs an open sale.
+    mutating func hold(_ bookings: [Booking], in event: String, seconds: Int64?) throws
+        -> [Result<NewHold, CommandError>]
+    {
+        let hasHomes = homes[event]?.isEmpty == false
+        func hold(_ jobs: [(Booking, Allotment)]) throws -> [Result<NewHold, CommandError>] {
+            try client.inParallel(jobs) { job, client in
+                let (booking, home) = job
+                let first = try orRefusal { try Self.hold(booking, from: home, seconds, client) }
+                guard hasHomes, first.refusal?.problem == .seatsUnavailable else { return first }
+                // An earlier order with some of the same seats may have been sold from another
+                // allotment, and returned them there. Move them into this order's allotment.
+                return try orRefusal {
+                    let block = Step.block(event, booking.seatsToKeep, .allotted(home.name))
+                    try block.take(with: client)
+                    return try Self.hold(booking, from: home, seconds, client)
+                }
+            }
         }
+        let jobs = try bookings.map { ($0, try home(of: $0.order)) }
+        var results = try hold(jobs)
+        // If the organizer's allotment doesn't admit a hold, sell from another.
+        let barred = jobs.indices.filter {
+            jobs[$0].1.name != allotment
+                && [.notOnSale, .admissionRequired].contains(results[$0].refusal?.problem)
+        }
+        let retried = try hold(try barred.map { (bookings[$0], try openAside(in: event)) })
+        for (index, result) in zip(barred, retried) { results[index] = result }
+        return results
     }
 
-    private func hold(_ booking: Booking, from home: Allotment, seconds: Int64?) throws -> NewHold {
-        let order = booking.order
-        if homes[order.event]?.isEmpty == false, !booking.seatsToKeep.isEmpty {
-            // Move the seats into this order's allotment. An earlier order with some of the same
-            // seats may have been sold from another allotment, and returned them there.
-            let block = Step.block(order.event, booking.seatsToKeep, .allotted(home.name))
-            try block.take(with: client)
-        }
+    private static func hold(
+        _ booking: Booking, from home: Allotment, _ seconds: Int64?, _ client: OrganizerClient
+    ) throws -> NewHold {
         let members = JSONValue.members([
             // The key of a hold that has ended can't be used again.
             "client_reservation_id": .string(Self.holdPrefix + Self.randomCode()),
@@ -184,12 +227,12 @@ struct SeatKeeper {
             "ttl_seconds": seconds.map(JSONValue.integer),
         ])
         let body = JSONValue.object(members + booking.holdFields)
-        let target = path("/events", order.event, "/reservations")
+        let target = path("/events", booking.order.event, "/reservations")
         return NewHold(try client.sendWrite(.post, target, body.bytes).document)
     }
 
     /// Books the hold with the lost payment's method and reference, in its seller's name.
-    func commit(_ hold: NewHold, as booking: Booking) throws {
+    static func commit(_ hold: NewHold, as booking: Booking, _ client: OrganizerClient) throws {
         let order = booking.order
         let paid: JSONValue = .fields([
             "method": .string((order.payment?.method ?? .card).description),

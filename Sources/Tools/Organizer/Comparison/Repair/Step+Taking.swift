@@ -35,3 +35,16 @@ extension CommandError {
     /// Whether the cluster has refused just this step, so that the repair can go on with others.
     var isRefusal: Bool { problemCode != nil && problem != .unauthenticated && !isNodeUnavailable }
 }
+
+/// Returns the cluster's refusal as a value, and throws any other error.
+func orRefusal<Value>(_ act: () throws -> Value) throws -> Result<Value, CommandError> {
+    do {
+        return .success(try act())
+    } catch let failure as CommandError where failure.isRefusal {
+        return .failure(failure)
+    }
+}
+
+extension Result {
+    var refusal: Failure? { if case .failure(let error) = self { error } else { nil } }
+}

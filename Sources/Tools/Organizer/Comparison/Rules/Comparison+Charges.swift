@@ -53,6 +53,8 @@ extension Comparison {
                 paid[id, default: []].append(history)
             }
         }
+        // A line about one charge must not hide the refunds of another charge of the same order.
+        let waitingFamilies = unsettledFamilies
         for charge in input.charges {
             let orders = paid[charge.id] ?? []
             var payments = payments(of: charge)
@@ -64,7 +66,7 @@ extension Comparison {
                     .filter { $0.isExternal && !$0.hasFailed }
             }
             let ids = orders.map(\.id) + payments.map(\.order)
-            guard unsettledFamilies.isDisjoint(with: ids.map(family)) else { continue }
+            guard waitingFamilies.isDisjoint(with: ids.map(family)) else { continue }
             if payments.isEmpty {
                 compareLostCharge(charge, orders.first)
             } else if payments[0].isExternal {

@@ -12,14 +12,37 @@ extension Comparison {
         }
         adviseRefundsForClosedSales()
         let events = books.events.values.sorted { $0.id < $1.id }
-        for event in events where event.status != .cancelled {
+        for event in events where event.status != .cancelled && !books.isArchived(event.id) {
             let record = shopsRecord(of: event.id)
             let log = books.log(of: event.id)
             compareSettings(of: event, log)
             if let record { compare(record.edits, with: log, ofEvent: event.id) }
             compareEnd(of: event, record?.state.status)
         }
-        compareVenues(of: events)
+        compareVenues(of: events.filter { !books.isArchived($0.id) })
+    }
+
+    /// An event that couldn't be read, or that the cluster has forgotten, looks as if it was lost.
+    /// So it gets no lines, except one for its error. After a later error, the lines that have a
+    /// step are dropped, because nothing is known about their seats.
+    mutating func setAsideFailedAndForgottenEvents() {
+        let absent = Set(books.errors.keys).union(input.shop.eventIDs.filter(isOld))
+            .filter { books.events[$0] == nil }
+        lines.removeAll {
+            absent.contains($0.event) || $0.step != nil && books.errors[$0.event] != nil
+        }
+        bookings.removeAll { books.errors[$0.order.event] != nil }
+        for (event, reason) in books.errors.sorted(by: { $0.key < $1.key }) {
+            lines.append(Line(id: event, finding: .eventFailed(reason: reason)))
+        }
+    }
+
+    /// Whether the event's start and all its changes were long before the backup.
+    private func isOld(_ id: String) -> Bool {
+        guard let last = input.shop.lastChanges[id], !feed.hasLost(last, of: id) else {
+            return false
+        }
+        return max(last.at, input.shop.events[id]?.state.startsAt ?? .unknown) <= feed.restoredAt
     }
 
     /// Whether somebody has created the event since the restore.
@@ -60,13 +83,15 @@ extension Comparison {
     /// Advises a refund for lost orders of sales that have ended or were cancelled. A hold can be
     /// paid after its sale has ended, so such orders exist, but nobody can hold their seats again.
     private mutating func adviseRefundsForClosedSales() {
-        let closed = books.events.filter { [.ended, .cancelled].contains($0.value.status) }
+        let closed = books.events.filter { books.isClosed($0.key) }
         bookings.removeAll { closed[$0.order.event] != nil }
         for (index, line) in lines.enumerated() {
             guard case .honour(let booking, _)? = line.step, let event = closed[booking.order.event]
             else { continue }
             let paid = input.shop.orders[booking.order.id]?.settledRefunds.sum(\.amount) ?? 0
-            lines[index].replaceStep(by: .saleClosed(event.status, paidBack: paid))
+            lines[index].replaceStep(
+                by: event.status.isOnSaleOrPaused
+                    ? .eventArchived : .saleClosed(event.status, paidBack: paid))
         }
     }
 
@@ -145,9 +170,7 @@ extension Comparison {
         }
         plant(.blockForgotten) { seats[.blocked] = nil }
         for (use, seats) in seats.sorted(by: { $0.key < $1.key }) {
-            let seats = seats.sorted()
-            for start in stride(from: 0, to: seats.count, by: Step.blockedSeatsMax) {
-                let part = Array(seats[start...].prefix(Step.blockedSeatsMax))
+            for part in seats.sorted().chunks(of: Step.blockedSeatsMax) {
                 lines.append(Line(id: id, step: .block(id, part, use)))
             }
         }

@@ -74,13 +74,15 @@ extension Comparison {
             } else if isGoodwill, var refund {
                 plant(.goodwillTooHigh) { refund += 1 }
                 replay.give(to: creditor)
-                replay.giveBack(refund)
+                let payment = payment(ofGoodwill: refund, at: snapshot.stamp.at, to: history)
+                replay.giveBack(refund, from: payment)
             }
             if snapshot.isFinal { previous = state }
         }
         if stopsAtEventCancellation {
             cancelledFamilies.insert(family(of: order.id))
             markUnsettled(order.id)
+            reportRefunds(ofCancelledOrder: order, history)
         } else if let next = exchanges.first(where: { $0.current?.isBooked != true }) {
             return awaitExchange(next, of: [], after: replay)
         }
@@ -92,13 +94,50 @@ extension Comparison {
         add(replay)
     }
 
+    /// The order's history, and those of the orders whose payments it has inherited in exchanges.
+    private func lineage(of history: OrderHistory) -> [OrderHistory] {
+        var seen: Set<String> = []
+        let chain = sequence(first: history) { [self] later in
+            later.booking.order.exchange.flatMap { histories[origin(of: $0.order)] }
+        }
+        return Array(chain.prefix { seen.insert($0.id).inserted })
+    }
+
+    /// The cluster's payment that a lost goodwill refund must come from. Nil if the order has only
+    /// one payment, or if no payment of its event has made the whole refund.
+    private func payment(ofGoodwill amount: Int64, at time: RecordedTime, to history: OrderHistory)
+        -> String?
+    {
+        guard history.booking.order.exchange != nil else { return nil }
+        for payer in lineage(of: history) where payer.current?.event == history.current?.event {
+            for refund in payer.record.refunds
+            where refund.isGoodwill && refund.dueAt == time && refund.amount == amount {
+                return payment(refund.payment, of: payer)?.id ?? payer.current?.payment?.id
+            }
+        }
+        return nil
+    }
+
+    /// Names a buyer who was refunded because their event was cancelled, and has the seats again.
+    private mutating func reportRefunds(ofCancelledOrder order: OrderState, _ history: OrderHistory)
+    {
+        let cancelledAt = input.shop.events[order.event]?.cancelledAt ?? .unknown
+        let paid = lineage(of: history).flatMap(\.record.settledRefunds).filter {
+            $0.isForSeats && $0.dueAt >= cancelledAt && origin(of: $0.beneficiary) == history.id
+        }.sum(\.amount)
+        guard paid > 0 else { return }
+        lines.append(Line(id: order.id, order: order, finding: .refundedButKeepsSeats(paid)))
+    }
+
     /// Whether the change came with or after a cancellation of its event that the restore has lost.
     /// Seats and money then stay as they are, because the restore may have been made to undo that
     /// cancellation. The order still gets its last holder, so that the right person has the seats.
     private func followsLostEventCancellation(_ snapshot: ShopRecords.Snapshot, of event: String)
         -> Bool
     {
-        guard let cancelledAt = input.shop.events[event]?.cancelledAt else { return false }
+        // An archived event can't be cancelled again, so its orders are cancelled one by one.
+        guard let cancelledAt = input.shop.events[event]?.cancelledAt, !books.isArchived(event)
+        else { return false }
         return snapshot.stamp.at >= cancelledAt && books.events[event]?.status != .cancelled
     }
 
@@ -114,6 +153,13 @@ extension Comparison {
         if let next, next.current?.isBooked != true {
             let isDisputed = disputedFamilies.contains(family(of: order.id))
             if replay.steps.isEmpty, !isDisputed { dueExchanges.insert(next.id) }
+            if books.isClosed(next.booking.order.event) || books.isArchived(order.event),
+                next.current == nil,
+                let last = histories[origin(of: order.id)]?.last.order
+            {
+                let finding = Finding.exchangeImpossible(last: last)
+                lines.append(Line(id: order.id, order: order, finding: finding))
+            }
             return
         }
         let finding = Finding.unclearExchange(seats: seats, lacksNewOrder: next == nil)
@@ -284,9 +330,9 @@ private struct Replay {
         refunded += reducedRefund ?? price
     }
 
-    mutating func giveBack(_ sum: Int64) {
+    mutating func giveBack(_ sum: Int64, from payment: String?) {
         let stage = OrderStage(order: order.id, refunded: refunded, seatCount: seats.count)
-        steps.append(.refund(order, sum, at: stage))
+        steps.append(.refund(order, sum, at: stage, payment: payment))
         refunded += sum
     }
 

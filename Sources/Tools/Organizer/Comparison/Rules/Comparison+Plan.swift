@@ -23,7 +23,7 @@ extension Comparison {
         let request: Step.Request
     }
 
-    typealias PlannedStep = (id: StepID, step: Step)
+    typealias PlannedStep = (id: StepID, step: Step, event: String)
 
     /// The steps to take before the next comparison.
     /// - Parameter tried: the steps that were taken or refused.
@@ -32,7 +32,7 @@ extension Comparison {
             guard line.isReady, includes(line, scope), let id = line.stepID, let step = line.step,
                 !tried.contains(id)
             else { return nil }
-            return (id, step)
+            return (id, step, line.event)
         }
         let early = ready.filter { !$0.step.comesLast }
         return early.isEmpty ? ready : early

@@ -50,6 +50,10 @@ struct Comparison {
         /// The API key that a person must name, to act by hand with the repair's key.
         var seller: Seller?
 
+        /// The line's own id if it is about no event, such as a user's or a key's.
+        var event: String {
+            if case .withdrawWish(_, let event, _)? = step { event } else { order?.event ?? id }
+        }
         var isReady: Bool { step != nil && doubt == nil && !waits }
 
         mutating func replaceStep(by finding: Finding) {
@@ -122,6 +126,7 @@ struct Comparison {
         reportOpenPayments()
         compareWishes()
         compareEvents()
+        setAsideFailedAndForgottenEvents()
         lines += input.unreadFiles.map { Line(id: $0, finding: .unreadFile) }
         lines += input.unknownStatuses.map { Line(id: $0.row, finding: .unknownStatus($0)) }
         for index in lines.indices where books.lock.isHeld {

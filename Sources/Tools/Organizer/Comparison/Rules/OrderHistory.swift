@@ -35,6 +35,7 @@ struct OrderHistory {
         record.refunds += other.refunds
         record.settledRefunds += other.settledRefunds
         record.failures += other.failures
+        record.disputeClosedAt = record.disputeClosedAt ?? other.disputeClosedAt
         record.creditors += other.creditors
         record.hasGoodwill = record.hasGoodwill || other.hasGoodwill
         record.seller = record.seller ?? other.seller

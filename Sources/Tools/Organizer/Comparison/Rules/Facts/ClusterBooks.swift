@@ -119,10 +119,14 @@ struct ClusterBooks {
         /// The ids of the wishes (places on the waiting list) that have no offer yet. Empty unless
         /// the shop's records have offers for the event.
         var waitingWishes: Set<String> = []
+        /// If so, its orders can still be cancelled and refunded, but nothing can be sold.
+        var isArchived = false
     }
 
     var lock = RepairLock()
     var feed = ClusterFeed()
+    /// Why a request about an event has failed, by event. The repair leaves these events alone.
+    var errors: [String: String] = [:]
     private(set) var sales: [String: Sale] = [:]
     private(set) var events: [String: EventState] = [:]
     private(set) var orders: [String: OrderState] = [:]
@@ -190,6 +194,13 @@ struct ClusterBooks {
 
     func owner(of seat: String, in event: String) -> OrderState? {
         owners[[event, seat]].flatMap { orders[$0] }
+    }
+
+    func isArchived(_ event: String) -> Bool { sales[event]?.isArchived == true }
+
+    /// Whether nothing can be sold at the event any more.
+    func isClosed(_ event: String) -> Bool {
+        [.ended, .cancelled].contains(events[event]?.status) || isArchived(event)
     }
 
     func log(of event: String) -> [LogEntry] { sales[event]?.log ?? [] }

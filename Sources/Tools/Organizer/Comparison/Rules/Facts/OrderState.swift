@@ -358,3 +358,10 @@ extension Sequence {
     /// Wraps instead of trapping, because the amounts come from files.
     func sum(_ amount: (Element) -> Int64) -> Int64 { reduce(0) { $0 &+ amount($1) } }
 }
+
+extension Array {
+    /// Consecutive parts of this size. The last one may be shorter.
+    func chunks(of size: Int) -> [[Element]] {
+        stride(from: 0, to: count, by: size).map { Array(self[$0...].prefix(size)) }
+    }
+}

@@ -58,6 +58,8 @@ struct ShopRecords {
     private(set) var offers: [String: [Change.Offer]] = [:]
     /// The time of the last change.
     private(set) var endsAt = RecordedTime.unknown
+    /// The last change about each event, its orders or their refunds.
+    private(set) var lastChanges: [String: Stamp] = [:]
     /// When a dispute was last won, by payment.
     private var wins: [String: RecordedTime] = [:]
 
@@ -87,6 +89,7 @@ struct ShopRecords {
     private mutating func record(_ change: Change) {
         let at = change.stamp.at
         endsAt = at
+        if let event = change.ownerID { lastChanges[event] = change.stamp }
         if let payment = change.wonPayment { wins[payment] = at }
         if let offer = change.offer, let event = change.ownerID {
             offers[event, default: []].append(offer)

@@ -36,6 +36,12 @@ extension Comparison.Line {
         case .unclearExchange(let seats, let lacksNewOrder):
             return "unclear: \(seats.joined(separator: " ")) of \(orderID) were exchanged, but "
                 + (lacksNewOrder ? "the changes lack the new order" : "this order still has them")
+        case .exchangeImpossible(let last):
+            let seats = last.seats.isEmpty ? "no seats" : last.seats.joined(separator: " ")
+            return
+                "unclear: \(orderID) was exchanged, but one of the sales is closed, so its later "
+                + "changes aren't repeated. It ended with \(seats) for \(last.holder.text), and "
+                + "\(money(last.refunded ?? 0)) refunded"
         case .paidTwice(let amount, let first, let second):
             return "paid twice: \(money(amount)) was taken for \(orderID) as \"\(first)\", and "
                 + "again as \"\(second)\". Return the first"
@@ -50,6 +56,9 @@ extension Comparison.Line {
         case .bookedWithoutSeller(let seller):
             return "note that \(orderID) was booked without the header Holdfast-Seller. The key "
                 + "\(seller) won't see its refunds, so an organizer must pay them out"
+        case .refundedButKeepsSeats(let amount):
+            return "note that \(money(amount)) was refunded when the event was cancelled. Unless "
+                + "you cancel it again, this buyer has both the seats and the money"
         case .refundedByProvider:
             return "unclear: the provider has refunded this order. If it wasn't cancelled, give "
                 + "the buyer the seats"
@@ -125,6 +134,9 @@ extension Comparison.Line {
                 ? "refund: the order was cancelled"
                 : "unclear: the order was cancelled. Should all of the money be refunded?"
         case .lostEvent(let event): return event.text
+        case .eventFailed(let reason):
+            return
+                "run the command again, because this event isn't repaired. Its error is: \(reason)"
         case .eventClosed(let status, let payouts):
             let paid = payouts > 0 ? ", and \(payouts) of its refunds were paid out" : ""
             return "this event was \(status) after the backup\(paid). \(unlessMistake) run: "
@@ -156,7 +168,8 @@ extension Doubt {
         case .changedSinceRestore(let id, let at):
             "unclear: has somebody else changed \(id) since the restore? Its last change was at "
                 + "\(at). If not, "
-        case .nameErased(let id): "unclear: was the name on \(id) erased since the restore? If not, "
+        case .nameErased(let id):
+            "unclear: was the name on \(id) erased since the restore? If not, "
         case .replacesVenue(let id): "unclear: does this venue replace \(id)? If so, "
         case .needsKey(let organization): "with a key of the organization \(organization), "
         }

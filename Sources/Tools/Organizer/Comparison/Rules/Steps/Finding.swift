@@ -3,7 +3,7 @@ import HTTPProtocol
 
 /// What a line tells a person, in place of a step or besides it. A finding is about its line's
 /// order or charge, and its amounts are in their currency.
-enum Finding {
+indirect enum Finding {
     // The files.
     case unreadFile
     case unknownStatus(UnknownStatus)
@@ -11,11 +11,15 @@ enum Finding {
     // An order that the cluster has.
     case openPayment, providerIsBeingAsked, soldAgain
     case unclearExchange(seats: [String], lacksNewOrder: Bool)
+    /// Its steps stop at an exchange that a closed sale prevents. `last` is its last recorded state.
+    case exchangeImpossible(last: OrderState)
     case paidTwice(Int64, first: String, second: String)
     case bookedForOtherAmount(paid: Int64, booked: Int64)
     case unexplainedRefund(Int64)
     case feeRefunded(refunds: Int64, recorded: Int64)
     case bookedWithoutSeller(String)
+    /// The refund came from a cancellation of its event that the restore has lost.
+    case refundedButKeepsSeats(Int64)
 
     // A lost order that can't be sold again.
     case refundedByProvider, seatsContested, seatsTaken, eventMissing, eventArchived
@@ -47,6 +51,7 @@ enum Finding {
 
     // An event or a venue.
     case lostEvent(LostEvent)
+    case eventFailed(reason: String)
     case eventClosed(APIEventStatus, payouts: Int)
     case cancellationWasScheduled(RecordedTime)
     case venueRenamed

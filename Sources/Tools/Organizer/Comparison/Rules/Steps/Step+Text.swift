@@ -10,10 +10,10 @@ extension Step {
             let part = seats == order.seats ? "" : seats.joined(separator: " ") + " of "
             let fee = refund.map { " with --refund \(order.currency.text($0))" } ?? ""
             return "cancel \(part)\(order.id) again\(fee)"
-        case .refund(let order, let amount, let stage):
-            let sum = order.currency.text(amount)
+        case .refund(let order, let amount, let stage, let payment):
+            let words = [order.id, order.currency.text(amount), "--key", stage.refundKey]
             return "record again what was given back"
-                + Self.run("order refund", order.id, sum, "--key", stage.refundKey)
+                + Self.run("order refund", words + (payment.map { ["--payment", $0] } ?? []))
         case .give(let order, let holder):
             return "give \(order.id) to \(holder.user) again" + change(order)
         case .annotate(let order, _): return "change \(order.id) again" + change(order)

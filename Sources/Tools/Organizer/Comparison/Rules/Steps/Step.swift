@@ -7,7 +7,7 @@ import HTTPProtocol
 enum Step {
     case cancel(OrderState, seats: [String], refund: Int64?)
     /// Gives money back, once the steps before this one have brought the order to that stage.
-    case refund(OrderState, Int64, at: OrderStage)
+    case refund(OrderState, Int64, at: OrderStage, payment: String?)
     case give(OrderState, to: Holder)
     case annotate(OrderState, [JSONValue.Member])
     case eraseHolder(OrderState)
@@ -52,7 +52,7 @@ enum Step {
     var request: Request {
         switch self {
         case .cancel(let order, _, _): make(.post, ["orders", order.id, "cancel"])
-        case .refund(let order, _, let stage):
+        case .refund(let order, _, let stage, _):
             make(.post, ["orders", order.id, "refunds"], key: stage.refundKey)
         case .give(let order, _), .annotate(let order, _), .eraseHolder(let order):
             make(.patch, ["orders", order.id])
@@ -93,7 +93,8 @@ enum Step {
                 "seat_ids": seats == order.seats ? nil : .texts(seats),
                 "refund": refund.map(JSONValue.integer),
             ])
-        case .refund(_, let amount, _): .fields(["amount": .integer(amount)])
+        case .refund(_, let amount, _, let payment):
+            .fields(["amount": .integer(amount), "payment_id": payment.map(JSONValue.string)])
         case .give(_, let holder), .reissue(_, let holder, _):
             .fields(["user_id": .string(holder.user), "holder": holder.details?.json])
         case .annotate(_, let fields), .changeReservation(_, let fields),
