@@ -66,16 +66,15 @@ struct Excuses {
     private mutating func add(_ finding: Finding, of line: Comparison.Line) {
         let charge = line.charge?.id ?? ""
         switch finding {
-        case .refundedByProvider, .seatsContested, .seatsTaken, .eventMissing, .eventArchived,
-            .seatsNotFreed, .perhapsHonoured, .exchangedSeatsGone, .saleClosed:
+        case .lostOrder:
             line.order.map { allowLoss(of: $0) }
-        case .openPayment, .providerIsBeingAsked:
+        case .order(.openPayment), .order(.providerIsBeingAsked):
             if line.charge != nil { allowPurchase(by: charge) }
             // An open checkout isn't among the facts, but its seats can't be blocked again.
             guard let order = line.order else { return }
             for seat in order.seats { allow(.freeSeat(show: order.event, seat)) }
-        case .unclearExchange(let seats, _): line.order.map { allow(seats, of: $0) }
-        case .exchangeImpossible:
+        case .order(.unclearExchange(let seats, _)): line.order.map { allow(seats, of: $0) }
+        case .order(.exchangeImpossible):
             guard let order = line.order else { return }
             allow(order.seats, of: order)
             allowRefunds(of: order)
@@ -84,42 +83,45 @@ struct Excuses {
                     allow(.payout(row.reference))
                 }
             }
-        case .unexplainedRefund(let amount), .refundedForUnknownSeats(let amount):
+        case .order(.unexplainedRefund(let amount)), .charge(.refundedForUnknownSeats(let amount)):
             guard let order = line.order else { return }
             allow(order.seats, of: order)
             allowRefunds(of: order, by: amount)
-        case .feeRefunded(let refunds, let recorded):
+        case .order(.feeRefunded(let refunds, let recorded)):
             guard let order = line.order else { return }
             allowRefunds(of: order, by: refunds - recorded)
             for payment in keys(ofPaymentsOf: order) {
                 allow(.providersRefunds(payment), by: refunds - recorded)
             }
-        case .refundedForUnknownRefund(let amount):
+        case .charge(.refundedForUnknownRefund(let amount)):
             allow(.net(charge), .debt(charge), by: amount)
             for row in line.charge?.refunds ?? [] { allow(.payout(row.reference), by: amount) }
-        case .disputeOfLostPayment(let dispute), .disputeOfCash(let dispute):
+        case .money(.disputeOfLostPayment(let dispute)), .money(.disputeOfCash(let dispute)):
             allow(.dispute(dispute.id))
-        case .payoutNotDueYet(let payout): allow(payout, of: line)
-        case .payoutWasPending(let amount, _): line.order.map { allowRefunds(of: $0, by: amount) }
-        case .surplusPayout(let refund, _):
+        case .money(.payoutNotDueYet(let payout)): allow(payout, of: line)
+        case .money(.payoutWasPending(let amount, _)):
+            line.order.map { allowRefunds(of: $0, by: amount) }
+        case .money(.surplusPayout(let refund, _)):
             allow(
                 .payout(refund.reference), .net(key(ofPayment: refund.payment)), by: refund.amount)
-        case .otherCreditor(let refund, _, _), .payoutDue(let refund):
+        case .money(.otherCreditor(let refund, _, _)), .money(.payoutDue(let refund)):
             allow(.debt(key(ofPayment: refund.payment)), by: refund.amount)
-        case .refundFailed(let refund), .unusedMoneyDue(let refund, _),
-            .providersRefundUnknown(let refund):
+        case .money(.refundFailed(let refund)), .money(.unusedMoneyDue(let refund, _)),
+            .money(.providersRefundUnknown(let refund)):
             let payment = key(ofPayment: refund.payment)
             allow(.net(payment), .debt(payment), by: refund.amount)
-        case .refundDue(let amount, _): allow(.debt(charge), by: amount)
-        case .chargeWithoutOrder: allowPurchase(by: charge)
-        case .partWithoutOrder(let amount), .refundedTooMuch(let amount):
+        case .charge(.refundDue(let amount, _)): allow(.debt(charge), by: amount)
+        case .charge(.chargeWithoutOrder): allowPurchase(by: charge)
+        case .charge(.partWithoutOrder(let amount)), .charge(.refundedTooMuch(let amount)):
             allow(.net(charge), by: amount)
-        case .cancelledWithoutRefund: allow(.net(charge), .debt(charge))
-        case .eventClosed: allow(.status(show: line.id))
-        case .unreadFile, .unknownStatus, .soldAgain, .paidTwice, .bookedForOtherAmount,
-            .bookedWithoutSeller, .refundedButKeepsSeats, .eventFailed, .lostEvent,
-            .cancellationWasScheduled, .venueRenamed,
-            .settingChanged:
+        case .charge(.cancelledWithoutRefund): allow(.net(charge), .debt(charge))
+        case .event(.eventClosed): allow(.status(show: line.id))
+        case .unreadFile, .unknownStatus, .order(.soldAgain), .order(.paidTwice),
+            .order(.bookedForOtherAmount),
+            .order(.bookedWithoutSeller), .order(.refundedButKeepsSeats), .event(.eventFailed),
+            .event(.lostEvent),
+            .event(.cancellationWasScheduled), .event(.venueRenamed),
+            .event(.settingChanged):
             break
         }
     }

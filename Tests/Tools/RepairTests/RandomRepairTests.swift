@@ -20,8 +20,8 @@ struct RandomRepairTests {
             }
         }
         #expect(asBefore * 10 > count * 6, "a line for everything would pass the other check")
-        guard batch == 0 else { return }
-        #expect(Round.Situation.allCases.filter { !situations.contains($0) } == [])
+        // Some situations are too rare for every batch to have them.
+        if batch == 0 { #expect(Round.Situation.allCases.allSatisfy(situations.contains)) }
     }
 
     #if MUTANTS

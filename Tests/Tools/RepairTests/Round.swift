@@ -126,7 +126,8 @@ struct Round {
                 faults.append("a step has had no effect: \(line.advice)")
             }
             switch line.finding {
-            case .paidTwice, .refundedTooMuch, .surplusPayout(_, alsoPaidAs: .some):
+            case .order(.paidTwice), .charge(.refundedTooMuch),
+                .money(.surplusPayout(_, alsoPaidAs: .some)):
                 faults.append("nobody has paid twice: \(line.advice)")
             default: break
             }
@@ -148,7 +149,7 @@ struct Round {
 extension Comparison.Line {
     /// The status that this line tells the operator to give to a show.
     fileprivate var closing: (show: String, status: APIEventStatus)? {
-        if case .eventClosed(let status, _) = finding { (id, status) } else { nil }
+        if case .event(.eventClosed(let status, _)) = finding { (id, status) } else { nil }
     }
 }
 

@@ -151,7 +151,7 @@ struct Repair {
             guard case .honour(let booking, _)? = comparison.lines[index].step,
                 contested.contains(booking.order.id)
             else { continue }
-            comparison.lines[index].replaceStep(by: .seatsContested)
+            comparison.lines[index].replaceStep(by: .lostOrder(.seatsContested))
         }
         return isCurrent
     }

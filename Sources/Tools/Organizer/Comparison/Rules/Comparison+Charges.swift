@@ -33,10 +33,10 @@ extension Comparison {
         }
         guard let order = ordersWithSeats.first else {
             guard payments[0].isExternal else { return }
-            let finding = Finding.refundedTooMuch(excess)
+            let finding = Finding.charge(.refundedTooMuch(excess))
             return lines.append(Line(id: charge.id, charge: charge, finding: finding))
         }
-        let finding = Finding.refundedForUnknownSeats(excess)
+        let finding = Finding.charge(.refundedForUnknownSeats(excess))
         add(blocking: Line(id: charge.id, charge: charge, order: order, finding: finding))
     }
 
@@ -124,13 +124,13 @@ extension Comparison {
             excess -= row.amount
         }
         if open.contains(where: { $0.amount <= excess }) {
-            let finding = Finding.refundedForUnknownRefund(excess)
+            let finding = Finding.charge(.refundedForUnknownRefund(excess))
             let order = books.orders[payments[0].order]
             add(blocking: Line(id: charge.id, charge: charge, order: order, finding: finding))
         }
         explain(excess, of: charge, payments)
         guard charge.isOwn, unbooked > charge.refunded else { return }
-        let finding = Finding.partWithoutOrder(unbooked - charge.refunded)
+        let finding = Finding.charge(.partWithoutOrder(unbooked - charge.refunded))
         lines.append(Line(id: charge.id, charge: charge, finding: finding))
     }
 
@@ -161,7 +161,7 @@ extension Comparison {
         guard charge.amount > charge.refunded else { return }
         var line = Line(id: charge.id, charge: charge, order: history?.last.order)
         guard let history, let order = line.order else {
-            line.finding = .chargeWithoutOrder
+            line.finding = .charge(.chargeWithoutOrder)
             return lines.append(line)
         }
         let refunds = history.record.refunds.filter {
@@ -179,13 +179,14 @@ extension Comparison {
         // Money can have gone back in three ways: by chargeback, by hand, or through the provider.
         let owed = due &- chargedBack &- paidOut.sum(\.amount) &- charge.refunded
         if owed > 0 {
-            line.finding = .refundDue(owed, isDisputed: disputes.contains { $0.status == .open })
+            line.finding = .charge(
+                .refundDue(owed, isDisputed: disputes.contains { $0.status == .open }))
         } else if order.seats.isEmpty, history.successors.isEmpty, refunds.isEmpty,
             order.status == .failed || order.refunded != 0, chargedBack < charge.amount
         {
             // The order has ended, but no refund is recorded. An order with a `refunded` of 0 is
             // left out, because its seller has kept all of the money as a fee.
-            line.finding = .cancelledWithoutRefund
+            line.finding = .charge(.cancelledWithoutRefund)
         } else {
             return
         }

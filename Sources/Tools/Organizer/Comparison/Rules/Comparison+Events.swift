@@ -33,7 +33,7 @@ extension Comparison {
         }
         bookings.removeAll { books.errors[$0.order.event] != nil }
         for (event, reason) in books.errors.sorted(by: { $0.key < $1.key }) {
-            lines.append(Line(id: event, finding: .eventFailed(reason: reason)))
+            lines.append(Line(id: event, finding: .event(.eventFailed(reason: reason))))
         }
     }
 
@@ -77,7 +77,7 @@ extension Comparison {
             let owed = orders.flatMap(\.refunds).filter { $0.status != .succeeded }.sum(\.amount)
             event.owed = orders.first?.snapshots[0].order.money(owed) ?? "nothing"
         }
-        lines.insert(Line(id: id, finding: .lostEvent(event)), at: 0)
+        lines.insert(Line(id: id, finding: .event(.lostEvent(event))), at: 0)
     }
 
     /// Advises a refund for lost orders of sales that have ended or were cancelled. A hold can be
@@ -91,7 +91,8 @@ extension Comparison {
             let paid = input.shop.orders[booking.order.id]?.settledRefunds.sum(\.amount) ?? 0
             lines[index].replaceStep(
                 by: event.status.isOnSaleOrPaused
-                    ? .eventArchived : .saleClosed(event.status, paidBack: paid))
+                    ? .lostOrder(.eventArchived)
+                    : .lostOrder(.saleClosed(event.status, paidBack: paid)))
         }
     }
 
@@ -116,13 +117,13 @@ extension Comparison {
     private mutating func compareEnd(of event: EventState, _ recorded: APIEventStatus?) {
         let id = event.id
         if let recorded, event.status != recorded, [.cancelled, .ended].contains(recorded) {
-            let finding = Finding.eventClosed(recorded, payouts: cancelledPayouts[id] ?? 0)
+            let finding = Finding.event(.eventClosed(recorded, payouts: cancelledPayouts[id] ?? 0))
             lines.append(Line(id: id, finding: finding))
         }
         guard recorded != .cancelled, event.cancelAt == nil,
             let time = intendedSale(of: event).cancelAt
         else { return }
-        lines.append(Line(id: id, finding: .cancellationWasScheduled(time)))
+        lines.append(Line(id: id, finding: .event(.cancellationWasScheduled(time))))
     }
 
     /// Repeats a venue's address and time zone, as the newest record of its events shows them. No
@@ -142,7 +143,7 @@ extension Comparison {
                 if last.state.venue != venue { doubt = .replacesVenue(last.state.venue) }
                 lines.append(Line(id: venue, step: .changeVenue(venue, fields), doubt: doubt))
             } else if isChanged, last.state.venue == venue, feed.venueEdits[venue] == nil {
-                lines.append(Line(id: venue, finding: .venueRenamed))
+                lines.append(Line(id: venue, finding: .event(.venueRenamed)))
             }
         }
     }
@@ -181,7 +182,7 @@ extension Comparison {
             {
                 continue
             }
-            lines.append(Line(id: id, finding: .settingChanged(setting, at: at)))
+            lines.append(Line(id: id, finding: .event(.settingChanged(setting, at: at))))
         }
     }
 

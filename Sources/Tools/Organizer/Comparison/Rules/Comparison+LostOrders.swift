@@ -17,7 +17,7 @@ extension Comparison {
             if let new = history.current, new.id != history.id, !new.seats.isEmpty {
                 line.order = history.last.order
                 line.newOrder = new.id
-                line.finding = .soldAgain
+                line.finding = .order(.soldAgain)
                 if isRepairsOrder(new) { honoured.append(line) }
             }
             compareSeller(of: history)
@@ -31,7 +31,7 @@ extension Comparison {
                 history.record.refunds.isEmpty, history.successors.isEmpty,
                 !history.last.order.seats.isEmpty
             {
-                line.finding = .refundedByProvider
+                line.finding = .lostOrder(.refundedByProvider)
                 lines.append(line)
                 continue
             }
@@ -63,7 +63,8 @@ extension Comparison {
             let payment = books.payment(order.payment?.id ?? ""),
             payment.seller == RepairLock.keyName, payment.method != .cash
         else { return }
-        lines.append(Line(id: order.id, order: order, finding: .bookedWithoutSeller(seller)))
+        lines.append(
+            Line(id: order.id, order: order, finding: .order(.bookedWithoutSeller(seller))))
     }
 
     /// Whether the current repair has made this order, so that its buyer must be told. The buyer
@@ -140,14 +141,16 @@ extension Comparison {
                 !unsettled.contains(origin(of: owner.id))
             else { continue }
             let isOlder = owner.createdAt < history.booking.stamp.at
-            if !owner.isBooked, !owner.isPayLater { return .seatsContested }
-            if isOlder || origin(of: owner.id) != owner.id { return .seatsNotFreed(owner: owner) }
+            if !owner.isBooked, !owner.isPayLater { return .lostOrder(.seatsContested) }
+            if isOlder || origin(of: owner.id) != owner.id {
+                return .lostOrder(.seatsNotFreed(owner: owner))
+            }
             if owner.isBooked, !order.isPayLater,
                 owner.payment?.isExternal == true || owner.user == order.user
             {
-                return .perhapsHonoured(by: owner)
+                return .lostOrder(.perhapsHonoured(by: owner))
             }
-            return .seatsTaken
+            return .lostOrder(.seatsTaken)
         }
         return nil
     }
@@ -165,7 +168,7 @@ extension Comparison {
             if let old, isLost(old) || old.current != nil && !dueExchanges.contains(history.id) {
                 first = old.current?.id ?? old.id
             } else if let former = booking.former, !Set(exchange.seats).isSubset(of: former.seats) {
-                line.finding = .exchangedSeatsGone(exchange.seats, of: former.id)
+                line.finding = .lostOrder(.exchangedSeatsGone(exchange.seats, of: former.id))
                 return
             }
         }
@@ -173,7 +176,7 @@ extension Comparison {
             line.step = .reissue(former, to: order.holder, booking.seller)
             line.doubt = doubt(about: former)
         } else if books.events[order.event] == nil {
-            line.finding = .eventMissing
+            line.finding = .lostOrder(.eventMissing)
         } else {
             line.step = .honour(booking, isKept: input.allotment != nil)
         }

@@ -23,7 +23,7 @@ extension Comparison {
             guard let payment = payment(id, of: history) else {
                 // The payment is lost too, so the dispute can't be recorded. Warn about it instead.
                 guard dispute.status != .won else { continue }
-                let finding = Finding.disputeOfLostPayment(dispute)
+                let finding = Finding.money(.disputeOfLostPayment(dispute))
                 lines.append(Line(id: dispute.id, order: order, finding: finding))
                 continue
             }
@@ -36,7 +36,8 @@ extension Comparison {
             else { continue }
             if payment.method == .cash, known == nil {
                 // Earlier versions have accepted such a dispute, but a new one is refused now.
-                lines.append(Line(id: dispute.id, order: paid, finding: .disputeOfCash(dispute)))
+                lines.append(
+                    Line(id: dispute.id, order: paid, finding: .money(.disputeOfCash(dispute))))
                 continue
             }
             let step: Step =
@@ -267,7 +268,7 @@ extension Comparison {
             let event = histories[origin(of: payout.beneficiary)]?.last.order.event ?? order.event
             cancelledPayouts[event, default: 0] += 1
         } else if parts.isEmpty, history.current != nil {
-            lines.append(Line(id: payout.id, order: order, finding: .payoutNotDueYet(paid)))
+            lines.append(Line(id: payout.id, order: order, finding: .money(.payoutNotDueYet(paid))))
         }
         for part in parts {
             paid.isPending = part.pendingAs != nil
@@ -285,7 +286,7 @@ extension Comparison {
                 && ($0.id == payout.id || $0.amount == payout.amount)
         }
         let other = others.first { $0.id == payout.id } ?? others.last
-        let finding = Finding.surplusPayout(payout, alsoPaidAs: other?.reference)
+        let finding = Finding.money(.surplusPayout(payout, alsoPaidAs: other?.reference))
         add(blocking: Line(id: payout.id, order: order, finding: finding))
     }
 
@@ -303,7 +304,7 @@ extension Comparison {
             if let creditor = refund.creditor, let open = openRefund(refund.id, of: history),
                 open.creditor.user != creditor.user
             {
-                finding = .otherCreditor(refund, recorded: creditor, current: open.creditor)
+                finding = .money(.otherCreditor(refund, recorded: creditor, current: open.creditor))
             } else if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
                 // Report a refund that the cluster has as paid, if the restore has lost its
                 // failure.
@@ -312,7 +313,7 @@ extension Comparison {
                     !feed.recent.contains(refund.id)
                         || known.reference == refund.reference
                 else { continue }
-                finding = .refundFailed(refund)
+                finding = .money(.refundFailed(refund))
             } else if payment != nil
                 || history.record.settledRefunds.contains(where: {
                     $0.id == refund.id
@@ -322,13 +323,13 @@ extension Comparison {
                 continue
             } else if let unused = history.unusedPayments.first(where: { $0.id == refund.payment })
             {
-                finding = .unusedMoneyDue(refund, charge: unused.reference ?? "")
+                finding = .money(.unusedMoneyDue(refund, charge: unused.reference ?? ""))
             } else if refund.isExternal, !isRepeated {
-                finding = .payoutDue(refund)
+                finding = .money(.payoutDue(refund))
             } else if !refund.isByHand, charge(of: history.booking.order) == nil,
                 !isRepeated || hasOpen
             {
-                finding = .providersRefundUnknown(refund)
+                finding = .money(.providersRefundUnknown(refund))
             }
             plant(.dueRefundUntold) { finding = nil }
             if let finding { lines.append(Line(id: refund.id, order: order, finding: finding)) }

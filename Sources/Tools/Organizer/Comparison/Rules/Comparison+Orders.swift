@@ -20,7 +20,7 @@ extension Comparison {
         if order.awaitsSeller {
             compareUnpaidOrder(history, with: order)
         } else if history.booking.order.isBooked {
-            add(blocking: Line(id: order.id, order: order, finding: .providerIsBeingAsked))
+            add(blocking: Line(id: order.id, order: order, finding: .order(.providerIsBeingAsked)))
         }
     }
 
@@ -126,7 +126,8 @@ extension Comparison {
             $0.isForSeats && $0.dueAt >= cancelledAt && origin(of: $0.beneficiary) == history.id
         }.sum(\.amount)
         guard paid > 0 else { return }
-        lines.append(Line(id: order.id, order: order, finding: .refundedButKeepsSeats(paid)))
+        lines.append(
+            Line(id: order.id, order: order, finding: .order(.refundedButKeepsSeats(paid))))
     }
 
     /// Whether the change came with or after a cancellation of its event that the restore has lost.
@@ -157,12 +158,12 @@ extension Comparison {
                 next.current == nil,
                 let last = histories[origin(of: order.id)]?.last.order
             {
-                let finding = Finding.exchangeImpossible(last: last)
+                let finding = Finding.order(.exchangeImpossible(last: last))
                 lines.append(Line(id: order.id, order: order, finding: finding))
             }
             return
         }
-        let finding = Finding.unclearExchange(seats: seats, lacksNewOrder: next == nil)
+        let finding = Finding.order(.unclearExchange(seats: seats, lacksNewOrder: next == nil))
         lines.append(Line(id: order.id, order: order, finding: finding))
     }
 
@@ -199,24 +200,26 @@ extension Comparison {
             order.payment?.isExternal == true, paid?.isExternal == true, first != second,
             ![history.id, charge(of: booked)?.id].contains(second)
         {
-            finding = .paidTwice(paid?.amount ?? booked.amount, first: first, second: second)
+            finding = .order(
+                .paidTwice(paid?.amount ?? booked.amount, first: first, second: second))
         } else if unsettled.contains(history.id) || !booked.isBooked {
             return
         } else if isPartial(order, of: history) {
             // It is the same payment only if the references agree.
             guard order.payment?.reference == paid?.reference else { return }
-            finding = .bookedForOtherAmount(
-                paid: paid?.amount ?? 0, booked: order.payment?.amount ?? 0)
+            finding = .order(
+                .bookedForOtherAmount(
+                    paid: paid?.amount ?? 0, booked: order.payment?.amount ?? 0))
         } else if let latest = history.record.snapshots.last?.order, let total = latest.refunded,
             Set(latest.seats) == Set(order.seats), total > order.refunded ?? total
         {
-            finding = .unexplainedRefund(total - (order.refunded ?? 0))
+            finding = .order(.unexplainedRefund(total - (order.refunded ?? 0)))
         } else if history.last.order.seats.isEmpty, history.last.isFinal, books.lock.isHeld,
             let total = history.last.order.refunded, let now = order.refunded, total < now,
             feed.hasLost(history.last.stamp, of: order.id)
         {
             // A cancelled event refunds its orders in full, even if a lost change has kept a fee.
-            finding = .feeRefunded(refunds: now, recorded: total)
+            finding = .order(.feeRefunded(refunds: now, recorded: total))
         }
         if let finding { lines.append(Line(id: order.id, order: order, finding: finding)) }
     }

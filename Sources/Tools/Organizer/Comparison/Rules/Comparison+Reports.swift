@@ -105,7 +105,7 @@ extension Comparison {
                 pending.id, .pending, reference: reference, seller(of: payment))
         } else {
             // The shop wouldn't follow this payout up, because its refund has another id now.
-            line.finding = .payoutWasPending(pending.amount, reference: reference)
+            line.finding = .money(.payoutWasPending(pending.amount, reference: reference))
         }
         add(blocking: line)
     }

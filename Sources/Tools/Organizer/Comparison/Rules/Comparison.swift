@@ -193,7 +193,9 @@ struct Comparison {
             && !unsettled.contains(origin(of: order.id))
         {
             lines.append(
-                Line(id: order.id, charge: charge(of: order), order: order, finding: .openPayment))
+                Line(
+                    id: order.id, charge: charge(of: order), order: order,
+                    finding: .order(.openPayment)))
         }
     }
 

@@ -1,5 +1,5 @@
-/// A mistake in the rules of `Comparison`, which the repair's seeded test must find. Like the core's
-/// `Mutant`, it can be planted only in a build with `-D MUTANTS`.
+/// A mistake in the rules of `Comparison`, which the repair's seeded test must find. Like the
+/// core's `Mutant`, it can be planted only in a build with `-D MUTANTS`.
 enum RepairBug: CaseIterable {
     case reservationForgotten, soldInAnotherName, feeForgotten, goodwillTooHigh, handoverForgotten
     case payoutForgotten, disputeForgotten, priceForgotten, blockForgotten, dueRefundUntold

@@ -6,26 +6,32 @@ import HTTPProtocol
 extension Comparison.Line {
     var advice: String {
         [
-            doubt?.text, step?.text, finding.map(text), after.map { ", after the lines of \($0)" },
+            doubt?.text, step?.text, finding.map { text(of: $0) },
+            after.map { ", after the lines of \($0)" },
             refusal.map { ". That can't be done now: \($0)" }, seller?.hint,
         ].compactMap(\.self).joined()
     }
 
+    private var orderID: String { order?.id ?? "" }
+
+    private func money(_ amount: Int64) -> String { order?.money(amount) ?? "" }
+
     private func text(of finding: Finding) -> String {
-        let orderID = order?.id ?? ""
-        let remedy = order?.isPayLater == true ? "tell the guest" : "refund"
-        let unlessMistake = "Unless that was a mistake, settle its other lines, then"
-        func money(_ amount: Int64) -> String { order?.money(amount) ?? "" }
-        func charged(_ amount: Int64) -> String { charge?.money(amount) ?? "" }
-        func seats(of owner: OrderState) -> String {
-            let seats = owner.seats.filter((order?.listedSeats ?? []).contains)
-            return "unclear: \(owner.user) has \(seats.joined(separator: " ")) from \(owner.id)"
-        }
         switch finding {
         case .unreadFile:
             return
                 "unclear: no change in this file has a known type. Are they as Holdfast sent them?"
         case .unknownStatus(let status): return "unclear: \(status.advice)"
+        case .order(let finding): return text(of: finding)
+        case .lostOrder(let finding): return text(of: finding)
+        case .money(let finding): return text(of: finding)
+        case .charge(let finding): return text(of: finding)
+        case .event(let finding): return text(of: finding)
+        }
+    }
+
+    private func text(of finding: Finding.OfOrder) -> String {
+        switch finding {
         case .openPayment:
             return "unclear: a seller had begun this payment. If it was made, or the shop is still "
                 + "at it, leave it to the shop. If it has failed, run: holdfast order release \(id)"
@@ -59,6 +65,16 @@ extension Comparison.Line {
         case .refundedButKeepsSeats(let amount):
             return "note that \(money(amount)) was refunded when the event was cancelled. Unless "
                 + "you cancel it again, this buyer has both the seats and the money"
+        }
+    }
+
+    private func text(of finding: Finding.OfLostOrder) -> String {
+        let remedy = order?.isPayLater == true ? "tell the guest" : "refund"
+        func seats(of owner: OrderState) -> String {
+            let seats = owner.seats.filter((order?.listedSeats ?? []).contains)
+            return "unclear: \(owner.user) has \(seats.joined(separator: " ")) from \(owner.id)"
+        }
+        switch finding {
         case .refundedByProvider:
             return "unclear: the provider has refunded this order. If it wasn't cancelled, give "
                 + "the buyer the seats"
@@ -77,6 +93,11 @@ extension Comparison.Line {
             let other = status == .ended ? ", or admit the buyer without a ticket" : ""
             return remedy + (order?.isPayLater == true ? "" : rest + other)
                 + ": the sale is \(status), so the order can't be sold again"
+        }
+    }
+
+    private func text(of finding: Finding.OfMoney) -> String {
+        switch finding {
         case .disputeOfLostPayment(let dispute):
             let verb = dispute.status == .lost ? "has returned" : "may return"
             return "note that the buyer's bank \(verb) \(money(dispute.amount)). Don't refund "
@@ -109,6 +130,12 @@ extension Comparison.Line {
         case .providersRefundUnknown(let refund):
             let sum = money(refund.amount)
             return "unclear: has the provider refunded \(sum)? Compare with its export"
+        }
+    }
+
+    private func text(of finding: Finding.OfCharge) -> String {
+        func charged(_ amount: Int64) -> String { charge?.money(amount) ?? "" }
+        switch finding {
         case .refundedTooMuch(let excess):
             return "paid twice: the provider has refunded \(charged(excess)) more than was due"
         case .refundedForUnknownSeats(let excess):
@@ -133,6 +160,12 @@ extension Comparison.Line {
             return order?.amount == charge?.amount
                 ? "refund: the order was cancelled"
                 : "unclear: the order was cancelled. Should all of the money be refunded?"
+        }
+    }
+
+    private func text(of finding: Finding.OfEvent) -> String {
+        let unlessMistake = "Unless that was a mistake, settle its other lines, then"
+        switch finding {
         case .lostEvent(let event): return event.text
         case .eventFailed(let reason):
             return
