@@ -8,7 +8,11 @@ import Primitives
 /// A theatre that has sold loses its last entries, and is repaired. It must then be as it was
 /// before the loss, except where a line tells a person about the difference.
 struct Round {
-    typealias Bug = @Sendable (inout Comparison) -> Void
+    /// What the seeds must reach.
+    enum Situation: CaseIterable {
+        case archivedBeforeBackup, archivedBeforeRepair, archivedInLostPart
+        case cancellationLost, noRecords
+    }
 
     static let countPerSeed = 4
 
@@ -18,18 +22,26 @@ struct Round {
     private let charges: [Charge]
     /// The lines that were left for a person.
     private(set) var lines: [Comparison.Line] = []
+    private(set) var situation: Situation?
     private(set) var isAsBefore = false
     /// Empty if the round has passed.
     private(set) var faults: [String] = []
 
     /// Plays a sale, and restores it to several of its entries. Now and then, the last round is a
     /// second restore, after an earlier round's theatre has gone on selling.
-    static func play(seed: UInt64, bug: Bug? = nil) throws -> [Round] {
-        var sale = RandomSale(theatre: try Theatre(seed: seed), random: PRNG(seed: ~seed))
+    static func play(seed: UInt64) throws -> [Round] {
+        let theatre = try Theatre(seed: seed, isLastNight: seed % 4 == 3)
+        var sale = RandomSale(theatre: theatre, random: PRNG(seed: ~seed))
         try sale.setUp()
         var first = sale.theatre.node.lastIndex
-        let isRecorded = sale.chance(80)
+        let isRecorded = sale.chance(75)
         var before = try sale.play(steps: 7...14, isRecorded: isRecorded)
+        if !isRecorded, sale.chance(40) {
+            // A shop that only reports its payments stores no changes. Its export can't show a
+            // till's sales, so the restore loses none.
+            first = sale.theatre.node.lastIndex
+            before = try sale.playWithoutRecords()
+        }
         var rounds: [Round] = []
         for number in 1...countPerSeed {
             if number == countPerSeed, isRecorded, sale.chance(50),
@@ -40,50 +52,56 @@ struct Round {
                 before = try sale.play(steps: 2...5, isRecorded: true)
             }
             let last = sale.theatre.node.lastIndex
+            guard last > first else { break }
             // Short losses are more likely, as in real life.
             let lostMax = min(last.distance(from: first), sale.pick([4, 8, 16, .max]))
             let kept = LogIndex(last.rawValue - UInt64(sale.random.next(in: 1...max(1, lostMax))))
             var round = Round(
                 theatre: Theatre(copying: sale.theatre), before: before,
                 charges: !isRecorded || sale.chance(30) ? before.charges : [])
-            try round.theatre.restore(through: kept)
+            let archives = theatre.isLastNight && sale.chance(40)
+            try round.theatre.restore(through: kept, retirement: archives ? .archived : nil)
+            round.situation = try round.findSituation(wasArchivedAtOnce: archives)
             let link = RepairLink(round.theatre)
             if sale.chance(15) { link.latency = Milliseconds(30) }
             if sale.chance(20) { link.writesLeft = sale.random.next(in: 1...10) }
-            try round.repair(over: link, bug)
-            try round.judge()
+            try round.judge(try round.repair(over: link))
             rounds.append(round)
         }
         return rounds
     }
 
+    private func findSituation(wasArchivedAtOnce: Bool) throws -> Situation? {
+        if try theatre.isArchived(theatre.shows[1], as: theatre.repairKey) {
+            return wasArchivedAtOnce ? .archivedBeforeRepair : .archivedBeforeBackup
+        }
+        if !before.archived.isEmpty { return .archivedInLostPart }
+        if theatre.records.isEmpty { return .noRecords }
+        let shop = try theatre.decodeRecords()
+        for (show, record) in shop.events where record.cancelledAt != nil {
+            let event = try theatre.read("/events/\(show)", as: theatre.repairKey)
+            if event.eventStatus != .cancelled { return .cancellationLost }
+        }
+        return nil
+    }
+
     /// Does what the runbook says. The first run may be killed.
-    private mutating func repair(over link: RepairLink, _ bug: Bug?) throws {
+    private func repair(over link: RepairLink) throws -> Comparison {
         var closed: Set<String> = []
         while true {
             do {
                 var repair = try theatre.beginRepair(charges: charges, over: link)
-                if let bug {
-                    repair.compare = {
-                        var comparison = Comparison($0, $1)
-                        bug(&comparison)
-                        return comparison
-                    }
-                }
                 let comparison = try repair.run()
-                lines = comparison.lines
-                if let show = lines.first(where: { $0.note.hasPrefix("this event was") }),
-                    closed.insert(show.id).inserted
+                if let (show, status) = comparison.lines.compactMap(\.closing).first,
+                    closed.insert(show).inserted
                 {
-                    let status = show.note.hasSuffix("cancel \(show.id)") ? "cancelled" : "ended"
                     try theatre.ask(
-                        "PATCH /events/\(show.id)", #""status":"\#(status)""#,
-                        as: theatre.repairKey)
+                        "PATCH /events/\(show)", #""status":"\#(status)""#, as: theatre.repairKey)
                     continue
                 }
                 link.writesLeft = .max
-                _ = try repair.finish(comparison, keepsPaused: [])
-                return
+                _ = try repair.finish(comparison, keepsPaused: [], unlocks: true)
+                return comparison
             } catch {
                 guard link.writesLeft <= 0 else { throw error }
                 link.writesLeft = .max
@@ -91,34 +109,29 @@ struct Round {
         }
     }
 
-    private mutating func judge() throws {
-        let told = lines.flatMap(subjects)
-        let differences = before.differences(from: try Standing(theatre))
+    private mutating func judge(_ comparison: Comparison) throws {
+        lines = comparison.lines
+        let after = try Standing(theatre)
+        let differences = before.differences(from: after)
         isAsBefore = differences.isEmpty
-        var untold = differences.filter { !told.contains($0.fact.subject) }
+        let excuses = Excuses(comparison, before: before, after: after)
+        var untold = differences.filter { !excuses.cover($0) }
         if !untold.isEmpty {
-            let unknown = try chargesThatReconcileFinds()
-            untold.removeAll { unknown.contains($0.fact.charge ?? "") }
+            let unknown = try chargesThatReconcileFinds().map(Standing.Subject.net)
+            untold.removeAll { unknown.contains($0.subject) }
         }
         faults = untold.map { "no line says: \($0.text)" }
         for line in lines {
-            if line.isReady, !line.note.contains("can't be done now") {
+            if line.isReady, line.refusal == nil {
                 faults.append("a step has had no effect: \(line.advice)")
-            } else if line.advice.contains("paid twice") {
+            }
+            switch line.finding {
+            case .order(.paidTwice), .charge(.refundedTooMuch),
+                .money(.surplusPayout(_, alsoPaidAs: .some)):
                 faults.append("nobody has paid twice: \(line.advice)")
+            default: break
             }
         }
-    }
-
-    /// The subjects of the facts that may differ because of this line.
-    private func subjects(of line: Comparison.Line) -> [String] {
-        guard let order = line.order else { return [line.charge.flatMap(before.payer) ?? line.id] }
-        let seats = "the seats of \(order.event)"
-        // The seats of an order that is left for a person stay set aside.
-        if case .honour = line.step { return [customer(of: order.user), seats] }
-        // An open checkout isn't among the facts, but its seats can't be blocked again.
-        if order.awaitsSeller, !order.isPayLater { return [seats] }
-        return [customer(of: order.user), "the charge \(order.payment?.reference ?? "")"]
     }
 
     /// The charges of the cluster's provider that `holdfast reconcile` lists as unknown. The repair
@@ -133,6 +146,13 @@ struct Round {
     }
 }
 
+extension Comparison.Line {
+    /// The status that this line tells the operator to give to a show.
+    fileprivate var closing: (show: String, status: APIEventStatus)? {
+        if case .event(.eventClosed(let status, _)) = finding { (id, status) } else { nil }
+    }
+}
+
 extension RandomSale {
     /// - Parameter isRecorded: if false, the shop never hears of the last step.
     fileprivate mutating func play(steps: ClosedRange<Int>, isRecorded: Bool) throws -> Standing {
@@ -143,11 +163,27 @@ extension RandomSale {
             if chance(60) { theatre.node.settle() }
             if chance(readingChance) { try theatre.readChanges() }
         }
+        if theatre.isLastNight, chance(70) { try playAfterTheShow() }
         let standing = try Standing(theatre)
         try theatre.readChanges()
         try theatre.decodeRecords()
         if isRecorded { return standing }
         try stepThatAnExportShows()
+        return try Standing(theatre)
+    }
+
+    /// The node archives the show unless something is still open. Its orders can then still change.
+    private mutating func playAfterTheShow() throws {
+        theatre.node.skip(Theatre.timeToCurtain)
+        for _ in 0..<random.next(in: 0...4) { try step() }
+    }
+
+    fileprivate mutating func playWithoutRecords() throws -> Standing {
+        theatre.records = []
+        for _ in 0..<random.next(in: 2...6) {
+            try stepThatAnExportShows(mayRefundAll: false)
+            theatre.node.settle()
+        }
         return try Standing(theatre)
     }
 }

@@ -20,8 +20,7 @@ extension Comparison {
         if order.awaitsSeller {
             compareUnpaidOrder(history, with: order)
         } else if history.booking.order.isBooked {
-            let note = "unclear: the cluster is still asking its provider. Compare again later"
-            add(blocking: Line(id: order.id, order: order, note: note))
+            add(blocking: Line(id: order.id, order: order, finding: .order(.providerIsBeingAsked)))
         }
     }
 
@@ -72,15 +71,18 @@ extension Comparison {
             if !lost.isEmpty {
                 replay.give(to: holderThen)
                 replay.cancel(lost, leaving: state.seats.isEmpty ? 0 : state.amount, refund: refund)
-            } else if isGoodwill, let refund {
+            } else if isGoodwill, var refund {
+                plant(.goodwillTooHigh) { refund += 1 }
                 replay.give(to: creditor)
-                replay.giveBack(refund)
+                let payment = payment(ofGoodwill: refund, at: snapshot.stamp.at, to: history)
+                replay.giveBack(refund, from: payment)
             }
             if snapshot.isFinal { previous = state }
         }
         if stopsAtEventCancellation {
             cancelledFamilies.insert(family(of: order.id))
             markUnsettled(order.id)
+            reportRefunds(ofCancelledOrder: order, history)
         } else if let next = exchanges.first(where: { $0.current?.isBooked != true }) {
             return awaitExchange(next, of: [], after: replay)
         }
@@ -92,13 +94,51 @@ extension Comparison {
         add(replay)
     }
 
+    /// The order's history, and those of the orders whose payments it has inherited in exchanges.
+    private func lineage(of history: OrderHistory) -> [OrderHistory] {
+        var seen: Set<String> = []
+        let chain = sequence(first: history) { [self] later in
+            later.booking.order.exchange.flatMap { histories[origin(of: $0.order)] }
+        }
+        return Array(chain.prefix { seen.insert($0.id).inserted })
+    }
+
+    /// The cluster's payment that a lost goodwill refund must come from. Nil if the order has only
+    /// one payment, or if no payment of its event has made the whole refund.
+    private func payment(ofGoodwill amount: Int64, at time: RecordedTime, to history: OrderHistory)
+        -> String?
+    {
+        guard history.booking.order.exchange != nil else { return nil }
+        for payer in lineage(of: history) where payer.current?.event == history.current?.event {
+            for refund in payer.record.refunds
+            where refund.isGoodwill && refund.dueAt == time && refund.amount == amount {
+                return payment(refund.payment, of: payer)?.id ?? payer.current?.payment?.id
+            }
+        }
+        return nil
+    }
+
+    /// Names a buyer who was refunded because their event was cancelled, and has the seats again.
+    private mutating func reportRefunds(ofCancelledOrder order: OrderState, _ history: OrderHistory)
+    {
+        let cancelledAt = input.shop.events[order.event]?.cancelledAt ?? .unknown
+        let paid = lineage(of: history).flatMap(\.record.settledRefunds).filter {
+            $0.isForSeats && $0.dueAt >= cancelledAt && origin(of: $0.beneficiary) == history.id
+        }.sum(\.amount)
+        guard paid > 0 else { return }
+        lines.append(
+            Line(id: order.id, order: order, finding: .order(.refundedButKeepsSeats(paid))))
+    }
+
     /// Whether the change came with or after a cancellation of its event that the restore has lost.
     /// Seats and money then stay as they are, because the restore may have been made to undo that
     /// cancellation. The order still gets its last holder, so that the right person has the seats.
     private func followsLostEventCancellation(_ snapshot: ShopRecords.Snapshot, of event: String)
         -> Bool
     {
-        guard let cancelledAt = input.shop.events[event]?.cancelledAt else { return false }
+        // An archived event can't be cancelled again, so its orders are cancelled one by one.
+        guard let cancelledAt = input.shop.events[event]?.cancelledAt, !books.isArchived(event)
+        else { return false }
         return snapshot.stamp.at >= cancelledAt && books.events[event]?.status != .cancelled
     }
 
@@ -114,12 +154,17 @@ extension Comparison {
         if let next, next.current?.isBooked != true {
             let isDisputed = disputedFamilies.contains(family(of: order.id))
             if replay.steps.isEmpty, !isDisputed { dueExchanges.insert(next.id) }
+            if books.isClosed(next.booking.order.event) || books.isArchived(order.event),
+                next.current == nil,
+                let last = histories[origin(of: order.id)]?.last.order
+            {
+                let finding = Finding.order(.exchangeImpossible(last: last))
+                lines.append(Line(id: order.id, order: order, finding: finding))
+            }
             return
         }
-        let note =
-            "unclear: \(seats.joined(separator: " ")) of \(order.id) were exchanged, but "
-            + (next == nil ? "the changes lack the new order" : "this order still has them")
-        lines.append(Line(id: order.id, order: order, note: note))
+        let finding = Finding.order(.unclearExchange(seats: seats, lacksNewOrder: next == nil))
+        lines.append(Line(id: order.id, order: order, finding: finding))
     }
 
     private mutating func add(_ replay: Replay) {
@@ -127,7 +172,7 @@ extension Comparison {
         // The lines after a handover depend on it, because they make refunds due to the holder.
         var doubt = replay.overwrites ? doubt(about: order) : nil
         if doubt == nil, replay.namesUnnamedOrder, !books.lock.covers(order.id) {
-            doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
+            doubt = .nameErased(order: order.id)
         }
         for (index, step) in replay.steps.enumerated() {
             var line = Line(id: order.id, order: order, step: step, doubt: doubt)
@@ -150,36 +195,33 @@ extension Comparison {
     /// has taken R-2 for it since, the guest has paid twice.
     private mutating func comparePayment(of history: OrderHistory, with order: OrderState) {
         let (booked, paid) = (history.booking.order, history.booking.order.payment)
-        var note: String?
+        var finding: Finding?
         if booked.isBooked, let first = paid?.reference, let second = order.payment?.reference,
             order.payment?.isExternal == true, paid?.isExternal == true, first != second,
             ![history.id, charge(of: booked)?.id].contains(second)
         {
-            note =
-                "paid twice: \(order.money(paid?.amount ?? booked.amount)) was taken for "
-                + "\(order.id) as \"\(first)\", and again as \"\(second)\". Return the first"
+            finding = .order(
+                .paidTwice(paid?.amount ?? booked.amount, first: first, second: second))
         } else if unsettled.contains(history.id) || !booked.isBooked {
             return
         } else if isPartial(order, of: history) {
             // It is the same payment only if the references agree.
             guard order.payment?.reference == paid?.reference else { return }
-            note =
-                "unclear: \(order.money(paid?.amount ?? 0)) was paid, but changes are missing, "
-                + "so \(order.id) was booked for \(order.money(order.payment?.amount ?? 0))"
+            finding = .order(
+                .bookedForOtherAmount(
+                    paid: paid?.amount ?? 0, booked: order.payment?.amount ?? 0))
         } else if let latest = history.record.snapshots.last?.order, let total = latest.refunded,
             Set(latest.seats) == Set(order.seats), total > order.refunded ?? total
         {
-            note =
-                "unclear: \(order.money(total - (order.refunded ?? 0))) more of \(order.id) was "
-                + "refunded, but the change that says what for is missing"
+            finding = .order(.unexplainedRefund(total - (order.refunded ?? 0)))
         } else if history.last.order.seats.isEmpty, history.last.isFinal, books.lock.isHeld,
             let total = history.last.order.refunded, let now = order.refunded, total < now,
             feed.hasLost(history.last.stamp, of: order.id)
         {
             // A cancelled event refunds its orders in full, even if a lost change has kept a fee.
-            note = "unclear: \(order.id) refunds \(order.money(now)), not \(order.money(total))"
+            finding = .order(.feeRefunded(refunds: now, recorded: total))
         }
-        if let note { lines.append(Line(id: order.id, order: order, note: note)) }
+        if let finding { lines.append(Line(id: order.id, order: order, finding: finding)) }
     }
 
     // MARK: pay-later orders
@@ -283,22 +325,25 @@ private struct Replay {
     mutating func cancel(_ lost: [String], leaving rest: Int64, refund: Int64?) {
         let price = amount - rest
         // Nil if the full price was refunded, which is a cancellation's default.
-        let reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
+        var reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
+        plant(.feeForgotten) { reducedRefund = nil }
         steps.append(.cancel(order, seats: lost, refund: reducedRefund))
         seats.removeAll(where: lost.contains)
         amount = rest
         refunded += reducedRefund ?? price
     }
 
-    mutating func giveBack(_ sum: Int64) {
+    mutating func giveBack(_ sum: Int64, from payment: String?) {
         let stage = OrderStage(order: order.id, refunded: refunded, seatCount: seats.count)
-        steps.append(.refund(order, sum, at: stage))
+        steps.append(.refund(order, sum, at: stage, payment: payment))
         refunded += sum
     }
 
     /// Repeats the last handover, and the last change of the shop's own fields.
     mutating func annotate(as last: ShopRecords.Snapshot) {
-        give(to: last.order.holder)
+        var lastHolder = last.order.holder
+        plant(.handoverForgotten) { lastHolder = holder }
+        give(to: lastHolder)
         let fields = [
             ("reference", last.order.reference, order.reference),
             ("metadata", last.order.metadata, order.metadata),
