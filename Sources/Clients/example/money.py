@@ -35,6 +35,16 @@ def lock_seats(cashier: Client, hold_id: str, amount: int | None, attempt: int =
     return lock_seats(cashier, hold_id, amount, attempt + 1)
 
 
+def describe(order: Order) -> dict[str, str]:
+    """The charge's metadata. After a restore, the repair books a lost order from it."""
+    metadata = {"payment_id": order["payment_id"]}
+    seats = " ".join(order["seat_ids"])
+    # Stripe takes 500 characters for a value. An exchange isn't a plain purchase of its seats.
+    if len(seats) <= 500 and not order.get("exchange"):
+        metadata |= {"event_id": order["event_id"], "seat_ids": seats, "user_id": order["user_id"]}
+    return metadata
+
+
 def open_page(order: Order, shop_url: str) -> stripe.checkout.Session:
     """A repetition gets the same page."""
     if order["currency"] in OTHER_UNITS:
@@ -47,7 +57,7 @@ def open_page(order: Order, shop_url: str) -> stripe.checkout.Session:
             "product_data": {"name": ", ".join(order["seat_ids"])}}}],
         # An account may have these on by default. Stripe would then refuse the page, or add tax.
         managed_payments={"enabled": False}, automatic_tax={"enabled": False},
-        payment_intent_data={"metadata": {"payment_id": order["payment_id"]}},
+        payment_intent_data={"metadata": describe(order)},
         client_reference_id=order["order_id"], idempotency_key=order["payment_id"])
 
 

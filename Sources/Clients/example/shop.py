@@ -135,6 +135,14 @@ def webhooks() -> None:
 
 
 @app.cli.command()
+def close() -> None:
+    """Closes Stripe's open pages, so that nobody pays after the export for a restore."""
+    for page in sql("SELECT id FROM pages"):
+        with suppress(stripe.InvalidRequestError):  # The page is paid, or already closed.
+            stripe.checkout.Session.expire(page["id"])
+
+
+@app.cli.command()
 def missed() -> None:
     """Relays the notices of the last 30 days that Stripe couldn't deliver.
 

@@ -18,6 +18,8 @@ package struct Charge: Hashable, Sendable {
     package var lost: Int64 = 0
     /// The amount that the provider has withdrawn for an open dispute.
     package var withheld: Int64 = 0
+    /// The report lists it only for a charge without an `attempt`, which a shop has made itself.
+    var metadata: [Metadatum] = []
 }
 
 /// `GET /charges`: lists the money taken and refunded, so that people and tests can count it. No
@@ -79,5 +81,6 @@ extension Charge {
         object.field("amount_refunded", refunded)
         if lost > 0 { object.field("amount_lost", lost) }
         if withheld > 0 { object.field("amount_withheld", withheld) }
+        if attempt == nil, !metadata.isEmpty { metadata.writeMetadata(to: &object) }
     }
 }

@@ -281,7 +281,8 @@ package struct StripeAccount: ProviderAccount {
                 amount: intent.received, refunded: intent.refunded,
                 currency: intent.currency.uppercased(),
                 lost: dispute.map { $0.hasTakenMoney ? $0.amount : 0 } ?? 0,
-                withheld: dispute.map { $0.state == .needsResponse ? $0.amount : 0 } ?? 0)
+                withheld: dispute.map { $0.state == .needsResponse ? $0.amount : 0 } ?? 0,
+                metadata: intent.metadata)
         }
     }
 }
