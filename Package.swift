@@ -231,7 +231,8 @@ let package = Package(
             name: "InspectionTests", dependencies: ["Inspection", "RandomSales"],
             path: "Tests/Tools/InspectionTests"),
         .testTarget(
-            name: "RepairTests", dependencies: ["Organizer", "NodeDirectory", "Simulation"],
+            name: "RepairTests",
+            dependencies: ["Organizer", "NodeDirectory", "Simulation", "TestSupport"],
             path: "Tests/Tools/RepairTests"),
         .testTarget(
             name: "PaymentProvidersTests", dependencies: ["StripeDescription"],

@@ -11,18 +11,15 @@ HOLDFAST_SALES=FIRST-LAST chooses other seeds. A seed fixes the steps, but not w
 """
 
 import contextlib
-import hashlib
 import json
 import os
 import random
 import re
-import shutil
 from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import pytest
-from commands import HOLDFAST, run
 from dev import DAY
 from example_site import Site
 from holdfast import Problem
@@ -195,9 +192,7 @@ class Sale:
     # A disaster
 
     def back_up(self):
-        folder = self.site.folder
-        run(HOLDFAST, "backup", self.site.node.url, "--to", folder / "backup",
-            "--key-file", folder / "admin-key")
+        self.site.back_up()
         self.saved = self.histories()
         self.saved_change_count = len(self.changes())
 
@@ -214,28 +209,14 @@ class Sale:
 
     def restore(self):
         """Follows the runbook, with a shop that lacks the last changes."""
-        site, old, new = self.site, self.site.folder, self.site.folder / "restored"
+        site, old = self.site, self.site.folder
         self.lost_payments = {payment for payment, history in self.histories().items()
                               if history != self.saved.get(payment)}
         self.paid_in_time = []
         changes = self.changes()
         stored = changes[:self.random.randint(self.saved_change_count, len(changes))]
         (old / "changes.json").write_text(json.dumps(stored))
-        site.node.stop()
-        # `holdfast dev` derives its cluster's id from the admin's key.
-        key = "restored" * 6
-        (old / "restored.json").write_text(json.dumps({
-            "cluster_id": hashlib.sha256(f"cluster {key}".encode()).hexdigest()[:32],
-            "node_id": 1, "data_dir": str(new), "cluster_secret_file": "admin-key",
-            "http_listen": f"127.0.0.1:{site.port}", "http_url": site.node.url,
-            "raft_listen": "127.0.0.1:1", "payment_provider": {"kind": "own"},
-            "members": [{"node_id": 1, "raft_address": "127.0.0.1:1", "http_url": site.node.url}]}))
-        run(HOLDFAST, "restore", old / "backup", "--config", old / "restored.json",
-            "--repair", old / "repair-key")
-        for name in ("dev-clock", "seller-key", "shop-key"):
-            shutil.copy(old / name, new)
-        (new / "admin-key").write_text(key)
-        site.start_node(new)
+        site.restore()
         repair = site.holdfast("order", "compare", "--changes", old / "changes.json", "--apply",
                                "--unlock", key_file=old / "repair-key")
         print(repair.stdout)

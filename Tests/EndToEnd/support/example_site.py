@@ -4,9 +4,11 @@ The test decides when Stripe's notices arrive, when the job runs, and how much t
 """
 
 import contextlib
+import hashlib
 import hmac
 import json
 import os
+import shutil
 import subprocess
 import sys
 import threading
@@ -17,7 +19,7 @@ from pathlib import Path
 
 import requests
 from cluster import PATIENCE_SECONDS, wait_until
-from commands import HOLDFAST, PROGRAMS, attempt, running
+from commands import HOLDFAST, PROGRAMS, attempt, run, running
 from dev import dev_node
 from ports import free_port
 
@@ -36,6 +38,19 @@ def stand_in(folder, webhook_url=None):
                  "--webhook-secret-file", "stripe-secret", *webhooks,
                  cwd=folder, stderr=subprocess.PIPE) as process:
         yield f"http://{json.loads(process.stderr.readline())['address']}"
+
+
+def stripes_export(url):
+    """The stand-in's charges, in the columns of Stripe's dashboard."""
+    keys = ["payment_id", "event_id", "seat_ids", "user_id"]
+    rows = [["id", "Amount", "Amount Refunded", "Currency", "Status", "PaymentIntent ID",
+             "Dispute Status", *(f"{key} (metadata)" for key in keys)]]
+    for one in requests.get(f"{url}/charges").json()["data"]:
+        sums = [f"{one[name] / 100:.2f}" for name in ("amount", "amount_refunded")]
+        rows.append([one["payment_id"].replace("pi_", "ch_"), *sums, one["currency"].lower(),
+                     "Paid", one["payment_id"], "",
+                     *(one["metadata"].get(key, "") for key in keys)])
+    return "".join(",".join(row) + "\n" for row in rows)
 
 
 class Mailbox(BaseHTTPRequestHandler):
@@ -76,6 +91,29 @@ class Site:
     def start_node(self, folder):
         self.node_folder = folder
         self.node = self.stack.enter_context(dev_node("--dir", folder, port=self.port))
+
+    def back_up(self):
+        run(HOLDFAST, "backup", self.node.url, "--to", self.folder / "backup",
+            "--key-file", self.folder / "admin-key")
+
+    def restore(self):
+        """Restores the file `backup`, and writes `repair-key`."""
+        old, new = self.folder, self.folder / "restored"
+        self.node.stop()
+        # `holdfast dev` derives its cluster's id from the admin's key.
+        key = "restored" * 6
+        (old / "restored.json").write_text(json.dumps({
+            "cluster_id": hashlib.sha256(f"cluster {key}".encode()).hexdigest()[:32],
+            "node_id": 1, "data_dir": str(new), "cluster_secret_file": "admin-key",
+            "http_listen": f"127.0.0.1:{self.port}", "http_url": self.node.url,
+            "raft_listen": "127.0.0.1:1", "payment_provider": {"kind": "own"},
+            "members": [{"node_id": 1, "raft_address": "127.0.0.1:1", "http_url": self.node.url}]}))
+        run(HOLDFAST, "restore", old / "backup", "--config", old / "restored.json",
+            "--repair", old / "repair-key")
+        for name in ("dev-clock", "seller-key", "shop-key"):
+            shutil.copy(old / name, new)
+        (new / "admin-key").write_text(key)
+        self.start_node(new)
 
     def start_server(self):
         environment = os.environ | {

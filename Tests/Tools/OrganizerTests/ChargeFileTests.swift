@@ -49,6 +49,35 @@ struct ChargeFileTests {
         #expect(file.charges.first?.names == ["pi_1", "ch_1", "pay_1"])
     }
 
+    @Test func theMetadataOfAShopsOwnCheckoutIsRead() throws {
+        let file = try read(
+            """
+            id,Amount,Amount Refunded,Currency,Status,PaymentIntent ID,payment_id (metadata),\
+            event_id (metadata),seat_ids (metadata),user_id (metadata)
+            ch_1,90.00,0,eur,Paid,pi_1,pay_1,evt_1, A-1  A-2,ann
+            ch_2,90.00,0,eur,Disputed,pi_2,pay_2,,,
+            py_3,90.00,0,eur,Pending,pi_3,,evt_1,A-3,bob
+            ch_4,90.00,0,eur,Paid,pi_4,17,gig,front,cy
+            """)
+        let purchases = file.charges.compactMap(\.purchase)
+        #expect(purchases.map(\.reference) == ["pi_1", "pi_2", "pi_3"] && file.foreignCount == 1)
+        #expect(purchases.map(\.seats) == [["A-1", "A-2"], [], ["A-3"]])
+        #expect(purchases.map(\.isDisputed) == [false, true, false])
+        #expect(purchases.map(\.isUnderWay) == [false, false, true])
+    }
+
+    @Test(arguments: [ChargeFile.Purpose.repair, .reconciliation])
+    func ourOwnColumnsMayNameSeats(purpose: ChargeFile.Purpose) throws {
+        let file = try read(
+            """
+            reference,amount,currency,refund_of,payment_id,event_id,seat_ids,user_id
+            tr_1,80,EUR,,pay_1,evt_1,A-1 A-2,ann
+            re_1,40,EUR,tr_1,,,,
+            """, for: purpose)
+        #expect(file.charges.map(\.net) == [4_000])
+        #expect(file.charges[0].purchase?.seats == (purpose == .repair ? ["A-1", "A-2"] : nil))
+    }
+
     /// The notes, if present, identify our payment.
     @Test func razorpaysExportIsRead() throws {
         let file = try read(
@@ -152,6 +181,10 @@ struct ChargeFileTests {
     @Test(
         arguments: [
             ("id,Amount,Amount Refunded,Currency\nch_1,1.00,0,eur", "(metadata)"),
+            (
+                "id,Amount,Amount Refunded,Currency,payment_id (metadata)\nch_1,1,0,eur,pay_1",
+                "PaymentIntent ID"
+            ),
             ("id,Amount,Currency\nch_1,1.00,eur", "no column amount_refunded"),
             (head + "a,1.00,0,eur,b\nc,\"1,200\",0,eur,d", "line 3"),
             (head + "a,1.00,0,eur,\"b\nc,1.00,0,eur,d", "line 2"), (head + "a,,0,eur,b", "line 2"),

@@ -52,6 +52,7 @@ struct Excuses {
         case .recordUnusedMoney(_, let unused, _):
             let payment = key(ofPayment: unused.id)
             allow(.net(payment), .debt(payment), by: unused.amount ?? 0)
+        case .reportCharge(_, let charge, _): allow(.net(charge.id), .debt(charge.id))
         case .reportPayout(_, _, let reference, _):
             allow(.payout(reference))
             line.order.map { allowRefunds(of: $0) }
@@ -111,7 +112,7 @@ struct Excuses {
             let payment = key(ofPayment: refund.payment)
             allow(.net(payment), .debt(payment), by: refund.amount)
         case .charge(.refundDue(let amount, _)): allow(.debt(charge), by: amount)
-        case .charge(.chargeWithoutOrder): allowPurchase(by: charge)
+        case .charge(.chargeWithoutOrder), .charge(.chargeNotBooked): allowPurchase(by: charge)
         case .charge(.partWithoutOrder(let amount)), .charge(.refundedTooMuch(let amount)):
             allow(.net(charge), by: amount)
         case .charge(.cancelledWithoutRefund): allow(.net(charge), .debt(charge))

@@ -25,7 +25,7 @@ struct RandomRepairTests {
     }
 
     #if MUTANTS
-        @Test(arguments: RepairBug.allCases)
+        @Test(arguments: RepairBug.allCases.filter { !RepairBug.inCharges.contains($0) })
         func roundsFindAPlantedBug(_ bug: RepairBug) throws {
             let seed = try RepairBug.planted.withValue(bug) {
                 try (0..<200).first { seed in

@@ -19,7 +19,7 @@ enum OrderComparison {
             "[CHARGES]",
             "the payments export from Stripe's or Razorpay's dashboard, or a CSV of your own",
             "provider's charges and refunds with the columns reference, amount, currency and",
-            "refund_of"
+            "refund_of. A charge with event_id, seat_ids and user_id is booked again"
         ).file,
         .option(
             "--changes FILE",
@@ -143,7 +143,7 @@ enum OrderComparison {
         }
         let allCharges = export?.charges ?? []
         let allChanges = files.flatMap(\.changes)
-        let charges = allCharges.filter { $0.names.allSatisfy(isCompared) }
+        let charges = allCharges.filter { ($0.names + [$0.purchase?.event]).allSatisfy(isCompared) }
         let changes = allChanges.filter { isCompared($0.ownerID) }
         let skipped = [
             ("charges", allCharges.count - charges.count),
@@ -165,7 +165,8 @@ enum OrderComparison {
         let input = Comparison.Input(
             shop: ShopRecords(changes), charges: charges.filter(\.unknownStatuses.isEmpty),
             unreadFiles: zip(paths, files).filter { $0.1.isUnread }.map { $0.0 },
-            allotment: allotment, unknownStatuses: charges.flatMap(\.unknownStatuses))
+            allotment: allotment, unclearCharges: charges.filter { !$0.unknownStatuses.isEmpty },
+            now: SystemClock.wallNow())
         let scopeWithoutHonour: Comparison.Scope = applies ? .everything : .none
         let repair = try Repair(
             client, input, scope: honours ? .lostOrders : scopeWithoutHonour,

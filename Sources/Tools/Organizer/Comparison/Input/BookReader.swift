@@ -20,10 +20,13 @@ struct BookReader {
     private(set) var books = ClusterBooks()
 
     /// - Parameter named: further events that the user has named. A missing one is an error.
-    init(_ client: OrganizerClient, named: [String], _ shop: ShopRecords) throws {
+    /// - Parameter charged: the events that the export's charges name.
+    init(_ client: OrganizerClient, named: [String], _ shop: ShopRecords, charged: Set<String>)
+        throws
+    {
         self.client = client
         self.shop = shop
-        self.named = named
+        self.named = named + charged
         try readLock()
         for event in named { _ = try client.read(path("/events", event)) }
     }

@@ -7,7 +7,7 @@ import SystemIO
 
 extension Charge {
     /// Decodes an element of `GET /charges`. Nil if it lacks an amount or an id.
-    fileprivate init?(_ charge: JSONValue) {
+    fileprivate init?(_ charge: JSONValue, for purpose: ChargeFile.Purpose) {
         let holdfastID = charge.id("attempt_id")
         let names = [holdfastID, charge.id("payment_id")].compactMap(\.self)
         let refunded = charge["amount_refunded"] == nil ? 0 : charge.money("amount_refunded")
@@ -17,6 +17,9 @@ extension Charge {
         self.init(
             id: id, names: names, amount: amount, refunded: refunded, currency: charge.currency,
             isOurs: holdfastID != nil, chargedBack: charge.money("amount_lost") ?? 0)
+        guard purpose == .repair else { return }
+        add(fromStripe: Purchase(reference: id) { charge["metadata"]?.id($0) })
+        purchase?.isDisputed = chargedBack > 0 || charge["amount_withheld"] != nil
     }
 }
 
@@ -25,10 +28,11 @@ extension Charge {
 ///
 /// A shop's own CSV has the columns `reference,amount,currency,refund_of`. The rows
 /// `ch_1,80.00,EUR,` and `re_1,15.00,EUR,ch_1` are one charge of 80 EUR, of which 15 EUR were
-/// refunded.
+/// refunded. The further columns `payment_id`, `event_id`, `seat_ids` and `user_id` say what a
+/// charge has bought.
 struct ChargeFile {
     enum Purpose {
-        /// Needs Holdfast's metadata, and leaves out the charges that lack it.
+        /// Needs the metadata of Holdfast or of the shop, and leaves out the charges that lack it.
         case repair
         /// Takes every charge whose money has arrived, once.
         case reconciliation
@@ -90,7 +94,7 @@ struct ChargeFile {
             throw CommandError("\(path) has only the first page of the charges")
         }
         charges = try report.list("data").map { document throws(CommandError) in
-            guard let charge = Charge(document) else {
+            guard let charge = Charge(document, for: purpose) else {
                 throw CommandError("\(path) has a charge without an amount or an id")
             }
             return charge
@@ -135,6 +139,7 @@ struct ChargeFile {
         let currency: Currency
         let amount: Int64
         let status: String
+        let purchase: Charge.Purchase?
 
         init(_ row: ChargeTable.Row, reference: String) throws(CommandError) {
             self.reference = reference
@@ -142,6 +147,7 @@ struct ChargeFile {
             currency = row.currency
             amount = try row.amount()
             status = row.status
+            purchase = Charge.Purchase(reference: reference) { row[$0] }
             guard currency.code.count == 3, !row.isTooLong else {
                 throw CommandError("this line lacks its currency, or has more cells")
             }
@@ -195,12 +201,14 @@ struct ChargeFile {
         guard purpose == .repair || refunds.allSatisfy({ $0.currency.code == row.currency.code })
         else { throw CommandError("\(path) has a refund of \(row.reference) in another currency") }
         let isRefundedWithoutRow = row.status == "refunded" && refunds.isEmpty
-        return Charge(
+        var charge = Charge(
             id: row.reference, names: [row.reference], amount: row.amount,
             refunded: isRefundedWithoutRow ? row.amount : refunds.sum(\.amount),
             currency: row.currency, isOwn: true, refunds: refunds.map { ($0.reference, $0.amount) },
             unknownStatuses: rows.filter { words[$0.status] == nil }.map {
                 UnknownStatus(row: $0.reference, word: $0.status)
             })
+        if purpose == .repair { charge.add(row.purchase) }
+        return charge
     }
 }

@@ -10,12 +10,11 @@ struct DashboardColumns {
     let missing: [String]
     /// The columns in which a shop's own checkout may have put the payment's id.
     private let metadata: [String]
-    private let hasStripesColumn, hasOrders, hasDisputes: Bool
+    private let hasStripesColumn, hasIntents, hasOrders, hasDisputes: Bool
 
     /// The field of Stripe's metadata or Razorpay's notes that has Holdfast's payment id.
     private static let ourIDField = "holdfast_attempt"
-    private static let ourIDColumn = "\(ourIDField) (metadata)"
-    private static let ourIDKey = ourIDColumn.asWord
+    private static let ourIDKey = key(ourIDField)
     /// How the statuses begin of a charge whose money hasn't arrived, such as a direct debit.
     private static let unpaidStatuses = [
         "pending", "processing", "incomplete", "requires", "expired",
@@ -33,6 +32,8 @@ struct DashboardColumns {
         "won": .won, "warning_closed": .won, "lost": .lost, "prevented": .prevented,
     ]
 
+    private static func key(_ field: String) -> String { "\(field) (metadata)".asWord }
+
     static func error(_ problem: String) -> CommandError {
         CommandError(
             "\(problem). Your own provider's list needs the columns reference, amount, currency "
@@ -48,8 +49,10 @@ struct DashboardColumns {
     ) throws(CommandError) {
         self.purpose = purpose
         self.words = words
-        identifiesForeignCharges = names.contains(Self.ourIDKey)
-        hasStripesColumn = identifiesForeignCharges || names.contains("paymentintent_id")
+        identifiesForeignCharges = [Self.ourIDKey, Self.key("payment_id")].contains(
+            where: names.contains)
+        hasStripesColumn = names.contains(Self.ourIDKey) || names.contains("paymentintent_id")
+        hasIntents = names.contains("paymentintent_id") || names.contains("payment_intent_id")
         hasOrders = names.contains("order_id")
         hasDisputes = names.contains("dispute_status")
         metadata = names.filter { $0.hasSuffix("(metadata)") && $0 != Self.ourIDKey }
@@ -61,10 +64,12 @@ struct DashboardColumns {
         where !choices.contains(where: names.contains) {
             throw Self.error(missing: choices[0], path)
         }
-        guard identifiesForeignCharges || hasOrders || purpose == .reconciliation else {
+        let hasMetadata = identifiesForeignCharges || names.contains(Self.key("seat_ids"))
+        guard hasMetadata || hasOrders || purpose == .reconciliation else {
             throw CommandError(
-                "\(path) has no column \(Self.ourIDColumn); export all columns and the metadata. "
-                    + "If you already did, none of the charges came from Holdfast")
+                "\(path) has no column \(Self.ourIDField) (metadata) or payment_id (metadata); "
+                    + "export all columns and the metadata. If you already did, none of the "
+                    + "charges came from Holdfast")
         }
     }
 
@@ -97,7 +102,10 @@ struct DashboardColumns {
             paidAt: row["created_date_(utc)", "created_(utc)", "created_at"],
             payer: row["customer_email", "email"])
         if meaning(of: row) == nil { charge.unknownStatuses = [.init(row: id, word: row.status)] }
-        guard purpose == .reconciliation else { return charge }
+        guard purpose == .reconciliation else {
+            try addPurchase(of: row, to: &charge)
+            return charge
+        }
         guard charge.currency.code.utf8.count == 3, !row.isTooLong else {
             throw CommandError("this line lacks a currency such as EUR, or has more cells")
         }
@@ -105,6 +113,21 @@ struct DashboardColumns {
         charge.names += metadata.compactMap { row[$0] }.filter { $0.hasPrefix("pay_") }
         try addDispute(of: row, to: &charge)
         return charge
+    }
+
+    private func addPurchase(of row: ChargeTable.Row, to charge: inout Charge) throws(CommandError)
+    {
+        let intent = row["paymentintent_id", "payment_intent_id"] ?? charge.id
+        var purchase = Charge.Purchase(reference: intent) { row[Self.key($0)] }
+        purchase?.isUnderWay =
+            words[row.status] == nil && Self.unpaidStatuses.contains(where: row.status.hasPrefix)
+        purchase?.isDisputed = row["dispute_status"] != nil || row.status.contains("dispute")
+        charge.add(fromStripe: purchase)
+        // Under another reference, the shop's own report would look like a second charge, and the
+        // shop would refund it.
+        guard charge.purchase == nil || hasIntents || charge.id.hasPrefix("pi_") else {
+            throw CommandError("the column PaymentIntent ID is missing; export all columns")
+        }
     }
 
     private func addDispute(of row: ChargeTable.Row, to charge: inout Charge) throws(CommandError) {

@@ -45,9 +45,10 @@ struct Repair {
     ) throws {
         self.client = client
         self.input = input
+        self.input.takesSteps = scope != .none
         self.scope = scope
         self.secretFile = secretFile
-        reader = try BookReader(client, named: events, input.shop)
+        reader = try BookReader(client, named: events, input.shop, charged: input.chargedEvents)
         keeper = input.allotment.map { SeatKeeper(client, allotment: $0, lock: books.lock) }
     }
 
@@ -191,6 +192,9 @@ struct Repair {
 
     private mutating func take(_ step: Step, _ id: StepID) throws {
         let result = try orRefusal { try step.take(with: client, secretFile: secretFile) }
+        if result.refusal != nil, case .recordPayment(let order, _, _) = step {
+            input.refusedPayments.insert(order.payment?.id ?? "")
+        }
         guard record(result, of: id) else { return }
         if case .eraseUser(let user) = step { input.erasedUsers.insert(user) }
         if case .revokeKey = step { try reader.readLock() }
@@ -254,11 +258,13 @@ struct Repair {
         -> String
     {
         var summary = ""
-        let eventsWithUnsoldOrders = Set(comparison.bookings.map(\.order.event))
-        let sold = input.shop.eventIDs.union(books.replacements.values)
+        let unsold = comparison.bookings.filter { !$0.isFromCharge }
+        let eventsWithUnsoldOrders = Set(unsold.map(\.order.event))
+        let sold = input.shop.eventIDs.union(books.replacements.values).union(input.chargedEvents)
         for event in books.events.values.sorted(by: { $0.id < $1.id })
         where !books.isArchived(event.id) {
             try isolating(event.id) { repair in
+                try repair.keeper?.setAsideUnbookedCharges(in: event.id, comparison)
                 if sold.contains(event.id), !eventsWithUnsoldOrders.contains(event.id) {
                     try repair.keeper?.close(in: event.id)
                 }

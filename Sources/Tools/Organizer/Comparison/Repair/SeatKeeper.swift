@@ -67,8 +67,15 @@ struct SeatKeeper {
                 }
             }
             return []
-        } catch let failure as CommandError where failure.problem == .seatsUnavailable {
-            // One taken seat fails the whole request, so find its order by halving.
+        } catch let failure as CommandError
+            where failure.problem == .seatsUnavailable
+            || failure.isRefusal && bookings.contains(where: \.isFromCharge)
+        {
+            // One taken or unknown seat fails the whole request, so find its order by halving.
+            if bookings.count == 1, bookings[0].isFromCharge {
+                try keepEachSeat(of: bookings[0], books)
+                return []
+            }
             guard bookings.count > 1 else { return bookings.map(\.order.id) }
             return try bookings.chunks(of: (bookings.count + 1) / 2).flatMap {
                 try keep($0, in: event, comparison)
@@ -97,6 +104,28 @@ struct SeatKeeper {
             try block.take(with: client)
         }
         keptSeats.formUnion(seats.map { [event, $0] })
+    }
+
+    /// Keeps what it can of a charge's seats, which may be misspelt or held by somebody. The
+    /// booking's hold then gets the cluster's reason.
+    private mutating func keepEachSeat(of booking: Booking, _ books: ClusterBooks) throws {
+        let name = try home(of: booking.order).name
+        for seat in booking.seatsToKeep {
+            _ = try orRefusal { try put([seat], of: booking.order.event, into: name, books) }
+        }
+    }
+
+    /// Takes the kept seats of the charges that aren't booked off sale for good. They may have been
+    /// kept in the organizer's presale, whose buyers could have them.
+    mutating func setAsideUnbookedCharges(in event: String, _ comparison: Comparison) throws {
+        guard allotment == OwnAllotment.usual else { return }
+        let named = comparison.bookings.filter { $0.isFromCharge && $0.order.event == event }
+        let seats = Set(named.flatMap(\.seatsToKeep)).filter {
+            keptSeats.contains([event, $0]) && comparison.books.owners[[event, $0]] == nil
+        }
+        for part in seats.sorted().chunks(of: Step.blockedSeatsMax) {
+            try put(part, of: event, into: try openAside(in: event).name, comparison.books)
+        }
     }
 
     /// Finds the organizer's allotment of each seat. Leaves out allotments whose seats have gone on
@@ -234,6 +263,12 @@ struct SeatKeeper {
     /// Books the hold with the lost payment's method and reference, in its seller's name.
     static func commit(_ hold: NewHold, as booking: Booking, _ client: OrganizerClient) throws {
         let order = booking.order
+        var hold = hold
+        if booking.isFromCharge, hold.amount != order.amount {
+            let body = JSONValue.object(Booking.fields(of: booking.shares(at: hold.fares))).bytes
+            hold = NewHold(
+                try client.sendWrite(.patch, path("/reservations", hold.id), body).document)
+        }
         let paid: JSONValue = .fields([
             "method": .string((order.payment?.method ?? .card).description),
             "reference": .string(booking.reference), "amount": .integer(max(0, hold.amount)),

@@ -55,7 +55,8 @@ extension Comparison {
         }
         // A line about one charge must not hide the refunds of another charge of the same order.
         let waitingFamilies = unsettledFamilies
-        for charge in input.charges {
+        let handled = comparePurchases(with: ordered)
+        for charge in input.charges where !handled.contains(charge.id) {
             let orders = paid[charge.id] ?? []
             var payments = payments(of: charge)
             if payments.isEmpty {

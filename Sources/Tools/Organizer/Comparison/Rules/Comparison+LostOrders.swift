@@ -12,7 +12,7 @@ extension Comparison {
         var claims: [[String]: String] = [:]
         for history in ordered {
             let charge = charge(of: history.booking.order)
-            var line = Line(id: charge?.id ?? history.id, charge: charge)
+            var line = Line(id: charge?.reference ?? history.id, charge: charge)
             // The order was already sold again under a new id, so its buyer needs the new tickets.
             if let new = history.current, new.id != history.id, !new.seats.isEmpty {
                 line.order = history.last.order
@@ -49,9 +49,31 @@ extension Comparison {
             let blockingOrder = owners.first ?? seatKeys.compactMap { claims[$0] }.first
             advise(&line, booking, of: history, after: blockingOrder)
             for seatKey in seatKeys where claims[seatKey] == nil { claims[seatKey] = history.id }
-            if books.events[booking.order.event] != nil { bookings.append(booking) }
+            var keepsSeats = books.events[booking.order.event] != nil
+            if let lapsed = lapsedCheckout(of: history) {
+                line.step = .recordPayment(lapsed, as: booking.order, booking.seller)
+                // Seats that are set aside can't be booked by late money.
+                keepsSeats = line.waits || !input.takesSteps
+            }
+            if keepsSeats { bookings.append(booking) }
             add(blocking: line)
         }
+    }
+
+    /// The cluster's order, if its lock has ended before the restored cluster heard of the money.
+    ///
+    /// That money must be reported on its own payment first. If the seats were only sold again, the
+    /// shop's late report would find them taken, and the shop would refund the charge. Once the
+    /// cluster has refused the report, it refuses the shop's too, so a new order is safe.
+    private func lapsedCheckout(of history: OrderHistory) -> OrderState? {
+        let paid = history.booking.order
+        var lapsed = history.failed
+        plant(.lapsedPaymentIgnored) { lapsed = nil }
+        guard let payment = lapsed?.payment, payment.isExternal, !payment.isPayLater, paid.isBooked,
+            paid.exchange == nil, payment.id == paid.payment?.id,
+            !input.refusedPayments.contains(payment.id)
+        else { return nil }
+        return lapsed
     }
 
     /// Reports an order that a person has booked with the repair's key, without naming its seller.
@@ -108,7 +130,7 @@ extension Comparison {
         if history.last.order.user == order.user { order.holder = history.last.order.holder }
         order.metadata = history.last.order.metadata
         let former = order.exchange.flatMap { current(of: $0.order) }
-        let reference = order.payment?.reference ?? charge(of: order)?.id ?? history.id
+        let reference = order.payment?.reference ?? charge(of: order)?.reference ?? history.id
         var seller = history.record.seller
         plant(.soldInAnotherName) { seller = Seller(name: "other", organization: nil) }
         return Booking(

@@ -35,7 +35,7 @@ extension Comparison {
             return (id, step, line.event)
         }
         let early = ready.filter { !$0.step.comesLast }
-        return early.isEmpty ? ready : early
+        return [ready.filter(\.step.comesFirst), early].first { !$0.isEmpty } ?? ready
     }
 
     private func includes(_ line: Line, _ scope: Scope) -> Bool {
@@ -44,6 +44,7 @@ extension Comparison {
         case .everything: return true
         case .lostOrders:
             if case .honour? = line.step { return true }
+            if line.step?.comesFirst == true { return true }
             if books.lock.isHeld, line.step?.recordsExternalFact == true { return true }
             // Other steps are wanted only for an order that was sold again, under a new id.
             guard let id = line.order?.id else { return false }

@@ -1,4 +1,5 @@
 import CommandSupport
+import Primitives
 
 /// Compares a restored cluster with the shop's records and the provider's export, and changes
 /// nothing. The result is a list of *lines*, each with something that the cluster lacks and the
@@ -22,10 +23,21 @@ struct Comparison {
         let unreadFiles: [String]
         /// The allotment that keeps the seats of lost orders. Nil if the command only reads.
         let allotment: String?
-        /// The export's rows whose charges are left out of `charges`.
-        var unknownStatuses: [UnknownStatus] = []
+        /// The charges with an unknown status, which are left out of `charges`.
+        var unclearCharges: [Charge] = []
+        var now = WallTime.zero
+        /// False if the command does no more than set seats aside.
+        var takesSteps = false
+        /// The payments whose money the cluster has refused to record.
+        var refusedPayments: Set<String> = []
         /// The users that this command has erased.
         var erasedUsers: Set<String> = []
+
+        /// The events that the charges name. A text that can't be an id is left out.
+        var chargedEvents: Set<String> {
+            Set((charges + unclearCharges).compactMap(\.purchase?.event))
+                .filter { GroupID(ofID: $0.utf8) != nil }
+        }
     }
 
     /// Something that the cluster lacks, and what to do about it.
@@ -104,7 +116,7 @@ struct Comparison {
         self.books = books
         let names = input.charges.flatMap { charge in charge.names.map { ($0, charge) } }
         charges = Dictionary(names) { first, _ in first }
-        let matcher = OrderMatcher(input.shop, books, chargeIDs: charges.mapValues(\.id))
+        let matcher = OrderMatcher(input.shop, books, chargeIDs: charges.mapValues(\.reference))
         histories = matcher.histories
         origins = matcher.origins
         let families = Dictionary(grouping: books.ordersByAge) { family(of: $0.id) }
@@ -128,9 +140,10 @@ struct Comparison {
         compareEvents()
         setAsideFailedAndForgottenEvents()
         lines += input.unreadFiles.map { Line(id: $0, finding: .unreadFile) }
-        lines += input.unknownStatuses.map { Line(id: $0.row, finding: .unknownStatus($0)) }
+        lines += input.unclearCharges.flatMap(\.unknownStatuses)
+            .map { Line(id: $0.row, finding: .unknownStatus($0)) }
         for index in lines.indices where books.lock.isHeld {
-            lines[index].seller = seller(toName: lines[index])
+            lines[index].seller = seller(toName: lines[index]) ?? lines[index].seller
         }
     }
 

@@ -13,6 +13,28 @@ struct Charge {
         case prevented
     }
 
+    /// What a shop's own checkout has written on a charge: Stripe's metadata, or further columns of
+    /// our own format. Only the repair reads it.
+    struct Purchase: Equatable {
+        /// The reference that the shop reports, which at Stripe is the PaymentIntent's id.
+        let reference: String
+        let payment, event, user: String?
+        let seats: [String]
+        /// Whether the money has yet to arrive, as that of a direct debit.
+        var isUnderWay = false
+        /// Whether there is or was a dispute, whatever its outcome.
+        var isDisputed = false
+
+        /// Nil if the charge names neither a payment nor seats.
+        init?(reference: String, field: (String) -> String?) {
+            self.reference = reference
+            payment = field("payment_id").flatMap { $0.hasPrefix("pay_") ? $0 : nil }
+            (event, user) = (field("event_id"), field("user_id"))
+            seats = field("seat_ids")?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
+            if payment == nil, seats.isEmpty { return nil }
+        }
+    }
+
     /// The provider's id.
     var id: String
     /// Every id that the cluster may know the payment by: Holdfast's own, and the provider's.
@@ -34,10 +56,26 @@ struct Charge {
     var dispute = DisputeOutcome.undecided
     /// If there are any, the charge can't be compared.
     var unknownStatuses: [UnknownStatus] = []
+    var purchase: Purchase?
 
+    /// The reference that a payment for this charge gets.
+    var reference: String { purchase?.reference ?? id }
     var net: Int64 { amount &- refunded &- chargedBack }
 
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
+
+    mutating func add(_ purchase: Purchase?) {
+        self.purchase = purchase
+        if let payment = purchase?.payment { names.append(payment) }
+    }
+
+    /// Adds a purchase from Stripe's metadata, unless it is another shop's in the same account.
+    mutating func add(fromStripe purchase: Purchase?) {
+        guard !isOurs, purchase?.payment != nil || purchase?.event?.hasPrefix("evt_") == true
+        else { return }
+        isOurs = true
+        add(purchase)
+    }
 
     /// Whether the reference names another charge of this provider, as `pi_1` does for `pi_2`. A
     /// second charge has the first one's payment id as its metadata, so that id proves nothing.

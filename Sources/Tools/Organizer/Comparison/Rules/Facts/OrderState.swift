@@ -102,11 +102,7 @@ struct OrderState {
         self.status = status == .cancelled && isUnsold ? .failed : status
         hold = order["hold_id"]?.text ?? ""
         listedSeats = order.seatIDs
-        fares = order.list("seats").map {
-            Fare(
-                seat: $0["seat_id"]?.text ?? "", amount: $0.money("amount"),
-                ticketType: $0["ticket_type"]?.text)
-        }
+        fares = order.list("seats").map(Fare.init)
         hasRebate = order.list("seats").contains { $0["refunded"] != nil }
         refunded = order.money("refunded")
         currency = order.currency
@@ -136,6 +132,14 @@ struct OrderState {
         }
         let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown
+    }
+}
+
+extension OrderState.Fare {
+    fileprivate init(_ seat: JSONValue) {
+        self.init(
+            seat: seat["seat_id"]?.text ?? "", amount: seat.money("amount"),
+            ticketType: seat["ticket_type"]?.text)
     }
 }
 
@@ -333,8 +337,10 @@ struct OpenHold {
 struct NewHold {
     let id: String
     let amount: Int64
+    let fares: [OrderState.Fare]
 
     init(_ hold: JSONValue?) {
+        fares = hold?.list("seats").map(OrderState.Fare.init) ?? []
         id = hold?["hold_id"]?.text ?? ""
         amount = hold?["amount"]?.integer ?? 0
     }

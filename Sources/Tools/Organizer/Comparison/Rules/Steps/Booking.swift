@@ -8,6 +8,8 @@ struct Booking {
     /// The payment's reference.
     let reference: String
     let seller: Seller?
+    /// Whether only a charge shows the order, so that its total is known, but no seat's price.
+    var isFromCharge = false
 
     /// The seats to set aside. A seat that is in both orders of an exchange is left out, because it
     /// stays with the old order until the exchange is made.
@@ -31,6 +33,19 @@ struct Booking {
             "holder": order.holder.details?.json, "exchange": exchange,
         ])
         return members + Self.fields(of: order.fares)
+    }
+
+    /// Divides the order's amount in proportion to today's prices. If 99 EUR were paid for seats
+    /// that now cost 80 and 30 EUR, they get 72 and 27 EUR. Rounding loses nothing.
+    func shares(at prices: [OrderState.Fare]) -> [OrderState.Fare] {
+        let isFree = prices.sum { $0.amount ?? 0 } == 0
+        let weights = prices.map { Int128(isFree ? 1 : $0.amount ?? 0) }
+        var (rest, restWeight) = (Int128(order.amount), weights.reduce(0, +))
+        return zip(prices, weights).map { price, weight in
+            let share = weight == 0 ? 0 : rest * weight / restWeight
+            (rest, restWeight) = (rest - share, restWeight - weight)
+            return OrderState.Fare(seat: price.seat, amount: Int64(share), ticketType: nil)
+        }
     }
 
     /// The `tickets` and `amounts` that give seats their types and prices.

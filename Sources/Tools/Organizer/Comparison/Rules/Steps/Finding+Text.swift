@@ -152,6 +152,8 @@ extension Comparison.Line {
             return charge?.isOurs == true
                 ? "unclear: no order is known. Ask the buyer for the seats"
                 : "unclear: is it for an order in this list, or another shop's?"
+        case .chargeNotBooked(let obstacle):
+            return "unclear: this charge isn't booked, because \(obstacle.rawValue)"
         case .refundDue(let amount, let isDisputed):
             return isDisputed
                 ? "unclear: \(money(amount)) is due only if you win the dispute"

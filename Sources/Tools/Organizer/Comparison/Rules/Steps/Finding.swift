@@ -57,6 +57,7 @@ indirect enum Finding {
         case refundedForUnknownRefund(Int64)
         case partWithoutOrder(Int64)
         case chargeWithoutOrder
+        case chargeNotBooked(Obstacle)
         case refundDue(Int64, isDisputed: Bool)
         case cancelledWithoutRefund
     }

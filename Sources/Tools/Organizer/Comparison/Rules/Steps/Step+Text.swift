@@ -35,6 +35,7 @@ extension Step {
         case .confirmRefund(_, let payout): return payout.text(isDue: true) + send
         case .recordSellersDispute: return "record the dispute" + send
         case .recordUnusedMoney: return "record the money that has bought nothing" + send
+        case .reportCharge: return "report this charge on its payment" + send
         case .reportPayout(_, let status, _, _):
             return "record the \(status.rawValue) payout" + send
         case .recordDispute(let order, let payment, let dispute):

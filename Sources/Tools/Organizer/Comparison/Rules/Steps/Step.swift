@@ -22,6 +22,8 @@ enum Step {
     case recordDispute(OrderState, payment: String, Dispute)
     case recordSellersDispute(payment: String, Dispute)
     case recordUnusedMoney(payment: String, OrderState.Payment, Seller?)
+    /// Reports a charge on the payment that it names, as its shop would have done.
+    case reportCharge(payment: String, Charge, Checkout)
     /// Reports a payout of the refund with this id.
     case reportPayout(String, Payout.Status, reference: String, Seller?)
     case changeEvent(String, [JSONValue.Member])
@@ -69,6 +71,7 @@ enum Step {
         case .reportPayout(let id, _, _, let seller):
             make(.post, ["payments", id, "payout"], as: seller)
         case .recordUnusedMoney(let id, _, let seller): make(.post, ["payments", id], as: seller)
+        case .reportCharge(let id, _, let shop): make(.post, ["payments", id], as: shop.seller)
         case .recordSellersDispute(let id, _), .recordDispute(_, let id, _):
             make(.post, ["payments", id, "disputes"])
         case .changeEvent(let id, _): make(.patch, ["events", id])
@@ -128,6 +131,12 @@ enum Step {
                 "method": unused.method.map { .string($0.description) },
                 "reference": unused.reference.map(JSONValue.string),
             ])
+        case .reportCharge(_, let charge, let shop):
+            .fields([
+                "status": .string(APIPaymentStatus.succeeded.rawValue),
+                "refund_if_unused": .boolean(true), "expected_amount": .integer(charge.amount),
+                "method": .string(shop.method), "reference": .string(charge.reference),
+            ])
         case .block(_, let seats, .allotted(let name)):
             .fields(["seat_ids": .texts(seats), "allotment": .string(name)])
         case .block(_, let seats, let use):
@@ -135,6 +144,14 @@ enum Step {
         case .honour(let booking, _): .object(booking.holdFields)
         case .release, .eraseUser, .withdrawWish, .revokeKey: .null
         }
+    }
+
+    /// Whether the step reports a checkout's money, whose seats may be free. It comes before any
+    /// sale is opened, or a waiting list would get those seats.
+    var comesFirst: Bool {
+        if case .recordPayment(let order, _, _) = self { return order.status == .failed }
+        if case .reportCharge = self { return true }
+        return false
     }
 
     /// Whether the step must wait for all others. It could keep a lost order from being sold as it
@@ -150,7 +167,7 @@ enum Step {
     var recordsExternalFact: Bool {
         switch self {
         case .recordPayment, .confirmRefund, .recordDispute: true
-        case .recordSellersDispute, .recordUnusedMoney, .reportPayout: true
+        case .recordSellersDispute, .recordUnusedMoney, .reportPayout, .reportCharge: true
         case .withdrawWish(_, _, let wasTaken): wasTaken
         case .cancel, .refund, .give, .annotate, .eraseHolder, .reissue, .changeReservation,
             .release, .honour, .changeEvent, .changeVenue, .block, .eraseUser, .revokeKey:

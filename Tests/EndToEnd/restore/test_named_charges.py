@@ -1,0 +1,91 @@
+"""The example shop loses sales whose webhooks never came, and the repair finds them at Stripe."""
+
+import contextlib
+import json
+from pathlib import Path
+
+import pytest
+import requests
+from example_site import Site, stripes_export
+
+
+class Sale:
+    def __init__(self, site: Site) -> None:
+        self.site, self.event = site, site.node.event()
+        self.browsers: dict[str, requests.Session] = {}
+
+    def check_out(self, user: str, *numbers: int) -> str:
+        browser = self.browsers[user] = self.site.log_in(user)
+        checkout = self.site.hold(browser, self.event, [f"S-A-{number}" for number in numbers])
+        page = self.site.post(checkout, {"amount": 4500 * len(numbers)}, browser)
+        return str(page.headers["Location"])
+
+    def buyers(self) -> list[tuple[str, list[str]]]:
+        orders = self.site.node.admin.event_orders(self.event, status="confirmed")
+        return sorted((order["user_id"], order["seat_ids"]) for order in orders)
+
+
+def export_as(form: str, site: Site) -> str:
+    charges = site.stripe("/charges")
+    if form != "own":
+        return str(stripes_export(site.stripe_url) if form == "dashboard" else json.dumps(charges))
+    keys = ["payment_id", "event_id", "seat_ids", "user_id"]
+    rows = [["reference", "amount", "currency", "refund_of", *keys]]
+    for one in charges["data"]:
+        names = [one["metadata"][key] for key in keys]
+        rows.append([one["payment_id"], f"{one['amount'] / 100:.2f}", "EUR", "", *names])
+        if refunded := one["amount_refunded"]:
+            rows.append(["re_1", f"{refunded / 100:.2f}", "EUR", one["payment_id"]])
+    return "\n".join(",".join(row) for row in rows)
+
+
+@pytest.mark.slow_except("dashboard")
+@pytest.mark.parametrize("form", ["dashboard", "stand-in", "own"])
+def test_paid_seats_come_back_from_stripes_export_alone(tmp_path: Path, form: str) -> None:
+    with contextlib.ExitStack() as stack:
+        site = Site(tmp_path, stack)
+        sale, export = Sale(site), tmp_path / "payments"
+        pages = {"ann": sale.check_out("ann", 1)}
+        site.back_up()
+        pages |= {"bob": sale.check_out("bob", 2, 3), "cy": sale.check_out("cy", 4)}
+        payments = {user: site.pay(page) for user, page in pages.items()}
+        assert "is confirmed" in site.land(sale.browsers["bob"], payments["bob"]).text
+        refunded = site.stripe_list("payment_intents")[2]["id"]
+        site.stripe("/v1/refunds", {"payment_intent": refunded})
+        unpaid = sale.check_out("dee", 5)
+
+        assert site.post("/commands/close").ok
+        site.restore()
+        export.write_text(export_as(form, site))
+        assert "has expired" in site.pay(unpaid).text
+        repair, key = ["order", "compare", export, "--apply"], tmp_path / "repair-key"
+        done = site.holdfast(*repair, key_file=key)
+        assert done.returncode == 3 and "1 lines need" in done.stdout, done.stdout
+        assert "because money was refunded" in done.stdout
+        assert "bob" in done.stdout.partition("Write to these buyers")[2]
+        assert site.holdfast(*repair, "--unlock", key_file=key).returncode == 0
+
+        for user, payment in payments.items():
+            site.land(sale.browsers[user], payment)
+        site.settle()
+        assert sale.buyers() == [("ann", ["S-A-1"]), ("bob", ["S-A-2", "S-A-3"])]
+        assert [one["payment_intent"] for one in site.stripe_list("refunds")] == [refunded]
+        answers = [site.hold(site.log_in("eve"), sale.event, [seat]) for seat in ("S-A-4", "S-A-5")]
+        assert [answer.startswith("/holds/") for answer in answers] == [False, True]
+        done = site.holdfast("reconcile", export)
+        assert (done.returncode, done.stdout) == (0, "")
+
+        # The runbook's two ways to settle the line.
+        allotments = site.node.ask("GET", f"/events/{sale.event}/allotments")["data"]
+        (code,) = [one["code"] for one in allotments if one["allotment"] == "repair-aside"]
+        aside = {"allotment": "repair-aside", "code": code}
+        hold = site.node.seller.hold(sale.event, key="k", user_id="cy", seat_ids=["S-A-4"], **aside)
+        site.node.seller.release(hold["hold_id"])
+        assert site.holdfast("event", "unblock", sale.event, "S-A-4").returncode == 0
+        assert site.hold(site.log_in("eve"), sale.event, ["S-A-4"]).startswith("/holds/")
+
+        orders = site.node.admin.event_orders(sale.event)
+        (bob,) = [one for one in orders if one["user_id"] == "bob"]
+        site.node.admin.cancel(bob["order_id"])
+        site.settle()
+        assert [one["amount"] for one in site.stripe_list("refunds")] == [4500, 9000]
