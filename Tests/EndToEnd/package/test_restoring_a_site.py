@@ -14,8 +14,10 @@ from site_restores import (
     FROM_BACKUP,
     FROM_OFF_SITE,
     FROM_SURVIVOR,
+    REMOTE,
     Shop,
     call,
+    last_index,
     repair,
     undo_a_mistake,
 )
@@ -23,7 +25,6 @@ from three_machines import INSTALL, WRITE, Network, check, running_on_shops_serv
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
-REMOTE = "[offsite]\ntype = webdav\nurl = http://10.0.0.9:8080\n"
 MAIL = """printf '#!/bin/sh\\ncat >>/var/lib/holdfast-mail/sent\\n' >/usr/local/bin/keep-mail
     chmod 755 /usr/local/bin/keep-mail
     install -m 640 tickets/seller-key /etc/holdfast-mail/key
@@ -136,15 +137,6 @@ def restore_from_off_site(network, shop, bucket):
     assert set(since) == {None, order}
     for machine in network.machines.values():
         machine.run("systemctl is-active holdfast-backup; systemctl is-active holdfast-offsite")
-
-
-def last_index(machine, copy):
-    """How far a copy off site is sound."""
-    shutil.rmtree(machine.root / "root/copy", ignore_errors=True)
-    shutil.copytree(copy, machine.root / "root/copy")
-    report = machine.attempt("holdfast verify --json copy")
-    found = map(int, re.findall(r'"last_index":(\d+)', report.stdout))
-    return 0 if report.returncode else max(found)
 
 
 def test_a_site_is_restored_three_ways_and_its_old_machines_sell_nothing_to_the_shop(tmp_path):

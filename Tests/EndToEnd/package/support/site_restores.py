@@ -8,9 +8,10 @@ import textwrap
 from cluster import ROOT, wait_until
 
 RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Restore.md").read_text()
-FROM_SURVIVOR, FROM_OFF_SITE, FROM_BACKUP = (
-    textwrap.dedent(block).strip() for block in re.findall(r"(?s)```sh\n(.*?)```", RUNBOOK)[:3]
+CLOSE, FROM_BACKUP, FROM_SURVIVOR, FROM_OFF_SITE, SAVE, REPAIR, CATCH_UP, RECONCILE = (
+    textwrap.dedent(block).strip() for block in re.findall(r"(?s)```sh\n(.*?)```", RUNBOOK)[:8]
 )
+REMOTE = "[offsite]\ntype = webdav\nurl = http://10.0.0.9:8080\n"
 
 
 class Shop:
@@ -81,3 +82,12 @@ def undo_a_mistake(first, shop):
     assert call(first, 2, f"/orders/{kept}")["status"] == "confirmed"
     assert call(first, 2, "/keys")["data"] == []
     shop.sell(2)
+
+
+def last_index(machine, copy):
+    """How far a copy off site is sound."""
+    shutil.rmtree(machine.root / "root/copy", ignore_errors=True)
+    shutil.copytree(copy, machine.root / "root/copy")
+    report = machine.attempt("holdfast verify --json copy")
+    found = map(int, re.findall(r'"last_index":(\d+)', report.stdout))
+    return 0 if report.returncode else max(found)
