@@ -112,7 +112,7 @@ struct RestorePlanTests {
         let text = RestoreAdvice(request: request, view: view).repair(changes: []).joined()
         #expect(
             text.contains(
-                /Close .* Export .* --apply PAYMENTS .* recheck .* then open .* reconcile/))
+                /Stop .* Export .* --apply PAYMENTS .* take_payment .* Start .* reconcile/))
     }
 
     /// A sale whose webhook never came leaves a line, so the lock would keep its shop out.

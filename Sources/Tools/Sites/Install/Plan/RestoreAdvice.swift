@@ -57,8 +57,7 @@ struct RestoreAdvice {
         return lines
     }
 
-    /// The repair reopens the sales. A shop can recheck its own sales only then, because a paused
-    /// show refuses its holds too. So the shop itself has to keep other buyers out meanwhile.
+    /// The steps of Restore.md that are left.
     /// - Parameter changes: the files that the restore has saved.
     func repair(changes: [String]) -> [String] {
         guard let restore = request.restore, !restore.isOpen else { return [] }
@@ -76,20 +75,19 @@ struct RestoreAdvice {
             """
         let notice =
             folder[SiteFiles.webhookSettings] == nil
-            ? "Tell your shop of the restore, because this site sends no webhooks."
-            : "Your shop then gets the webhook cluster.restored."
+            ? "Tell it of the restore, because this site sends no webhooks."
+            : "It gets the webhook cluster.restored."
         return [
             "Shops and tills get 503 until the repair is finished. Do this in order:",
-            "1. Close your shop's checkout and the tills, so that nobody buys a lost sale's seat.",
+            "1. Stop your shop and close its open payment pages, so that the export is complete.",
             "2. Export your payment provider's charges and refunds since the backup, as PAYMENTS. "
-                + "Only they show a sale whose webhook never came.",
+                + "Include their metadata. Only they show a sale whose webhook never came.",
             "3. Repair. CHANGES is your shop's stored webhooks, or its copy of /changes:",
             "    holdfast order compare --apply\(honours ? " --honour" : "") PAYMENTS --changes "
                 + "CHANGES\(options) \(access("repair-key"))",
         ] + (honours ? [honour] : []) + [
-            "   If your shop rechecks its own sales, skip the charges without a known order. They "
-                + "would keep it locked out, so end with --unlock.",
-            "4. \(notice) Let it recheck its sales, and only then open the checkout and the tills.",
+            "   If your shop uses take_payment, also follow \"After a restore\" in MoneySteps.md.",
+            "4. Start your shop. \(notice)",
             "5. Compare a new export with the ledger. If it lacks older charges, add --from:",
             "    holdfast reconcile PAYMENTS \(access("admin-key"))",
         ]
