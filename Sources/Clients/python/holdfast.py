@@ -1410,10 +1410,13 @@ class _Job:
         self._loop = asyncio.get_running_loop()
         self._message: asyncio.Future[Awaitable[Any] | _Outcome] = self._loop.create_future()
         self._replies: queue.SimpleQueue[_Outcome] = queue.SimpleQueue()
+        self._in_callback = threading.Lock()
         self.is_abandoned = threading.Event()
         self.attempt: _Attempt | None = None
 
     async def run(self, work: Callable[[], _Result]) -> _Result:
+        import asyncio
+
         try:
             # With the task's context, a log line of a retry keeps the ids of your trace.
             _spawn(contextvars.copy_context().run, self._work, work)
@@ -1429,6 +1432,9 @@ class _Job:
             self._replies.put(_Outcome(error=_Cancelled()))
             if self.attempt:
                 self.attempt.give_up(_CANCELLED)
+            # A till's blocking `save` could otherwise overwrite what the next call saves.
+            while self._in_callback.locked() and not self._loop.is_closed():
+                await asyncio.sleep(0.01)
 
     # The following methods run on the job's thread.
 
@@ -1439,8 +1445,9 @@ class _Job:
 
     def call_back(self, method: Callable[..., object], *arguments: object) -> object:
         """Calls a method of the user's, which may be a coroutine."""
-        self.stop_if_cancelled()
-        result = method(*arguments)
+        with self._in_callback:
+            self.stop_if_cancelled()
+            result = method(*arguments)
         if not isinstance(result, Awaitable):
             return result
         try:

@@ -217,3 +217,23 @@ def test_a_sale_that_is_cancelled_during_its_charge_is_finished_by_the_next_call
     till = Till(basket)
     asyncio.run(main())
     assert threading.current_thread() not in till.threads
+
+
+def test_a_cancelled_sale_ends_only_after_the_tills_blocking_method(machine):
+    """Otherwise that method could overwrite what the next call saves."""
+    async def main():
+        client = AsyncClient([machine.url])
+        call = asyncio.create_task(holdfast_basket.sell_basket_async(client, till, basket))
+        await until(has_begun.is_set)
+        call.cancel()
+        for _ in range(10):
+            await asyncio.sleep(0)
+        is_done_early = call.done()
+        may_end.set()
+        await until(call.done)
+        assert call.cancelled() and not is_done_early
+
+    basket = {"key": "k", "user_id": "ann", "parts": []}
+    till, has_begun, may_end = Till(basket), threading.Event(), threading.Event()
+    till.load = lambda key: has_begun.set() or may_end.wait() and till.sale
+    asyncio.run(main())

@@ -153,6 +153,7 @@ def test_the_php_recipe_sells_once_although_the_leader_dies_with_the_answer(
             connection.sendall(reply)
 
     patient = SALE.replace("failover($nodes)", f"failover($nodes, {PATIENCE_SECONDS})")
+    patient = patient.replace("shuffle($nodes);", "")
     with Server(die_after_a_purchase) as dying:
         sold, refused = (
             run_php(client, patient, nodes=[dying.url, *cluster.nodes], apiKey=cluster.key,
@@ -205,7 +206,7 @@ def test_the_php_recipe_follows_the_rules_for_retries(
                 echo $refusal->getResponseObject()->getCode();
             } catch (Unavailable | OutcomeUnknown $error) {
                 echo $error::class;
-            }""", nodes=[first.url, second.url], hold="hold_" + "0" * 29)
+            }""", nodes=[first.url, f"{second.url}/"], hold="hold_" + "0" * 29)
     assert [number for number, _ in attempts] == [turn % 2 for turn in range(len(replies))]
     assert len({request.path for _, request in attempts}) == 1
     assert len({request.headers["holdfast-call"] for _, request in attempts}) == id_count
