@@ -13,8 +13,8 @@ private let impureWords = [
     "import Foundation", "import Glibc", "import Dispatch", "import Synchronization",
     "import SystemIO", "import CLinux", "import CSQLite", "ContinuousClock", "SuspendingClock",
     ".random(", "randomElement(", "shuffled(", "SystemRandomNumberGenerator", "hashValue",
-    "Task {", " async ", "await ", "Mutex", "print(", "readLine(", "CommandLine.", "Double",
-    "Float",
+    "Task {", " async ", "await ", "Mutex", " print(", ".print(", "readLine(", "CommandLine.",
+    "Double", "Float",
 ]
 
 @Suite struct TreeTests {

@@ -33,7 +33,7 @@ struct HealthState: Sendable {
     fileprivate(set) var isLogStalled = false
     /// Members' states differ, and no majority is known to have the same state as this node.
     fileprivate(set) var isStateDisputed = false
-    /// Since when this node has had a wrong clock or outdated keys, and no other node as its leader.
+    /// Since when this node has had a wrong clock or outdated keys, and followed no other node.
     fileprivate var outvotedSince = MonotonicTime.zero
 
     /// - Parameter peers: the other voters.
