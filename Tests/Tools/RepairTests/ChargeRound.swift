@@ -133,13 +133,17 @@ struct ChargeRound {
 
     // MARK: the judge
 
+    private var recordedPayments: Set<String> {
+        let payments = theatre.records.flatMap { $0["order"]?.list("payments") ?? [] }
+        return Set(payments.map { $0.string("payment_id") })
+    }
+
     private mutating func repairAndJudge() throws {
         let restored = try theatre.shows.flatMap {
             try theatre.read("/events/\($0)/payments", as: theatre.repairKey).list("data")
         }
         let inCluster = Set(restored.map { $0.string("payment_id") })
-        let recorded = theatre.records.flatMap { $0["order"]?.list("payments") ?? [] }
-        let inChanges = Set(recorded.map { $0.string("payment_id") })
+        let inChanges = recordedPayments
         let statuses = try intendedStatuses()
         isLate = chance(15)
         let scope: Comparison.Scope = chance(20) ? .lostOrders : .everything
@@ -162,6 +166,7 @@ struct ChargeRound {
                 fault(charge, "is neither in the ledger nor in a line")
             }
         }
+        try judgeSeatsOfUnbookedCharges(except: inCluster.union(inChanges), payments)
         for charge in shop.charges { try shop.report(charge) }
         let references = try shop.payments().map { $0.string("reference") }
         for charge in shop.charges where references.count(where: { $0 == charge.id }) > 1 {
@@ -187,10 +192,13 @@ struct ChargeRound {
     private mutating func judgeLost(
         _ charge: Sale, _ payment: JSONValue?, hasLine: Bool, _ status: String?
     ) throws {
-        let hasRival = shop.charges.contains {
-            $0.id != charge.id && $0.event == charge.event
+        // A charge that is in the ledger has its own order, so it is no rival.
+        let booked = try shop.payments().map { $0.string("reference") }
+        let rivals = shop.charges.filter {
+            $0.id != charge.id && $0.event == charge.event && !booked.contains($0.id)
                 && $0.seats.contains(where: charge.seats.contains)
         }
+        let hasRival = rivals.contains { !recordedPayments.contains($0.payment) }
         let isClean =
             charge.hasArrived && charge.dispute.isEmpty && charge.refunded == 0
             && charge.currency == "eur" && !charge.user.isEmpty
@@ -215,9 +223,33 @@ struct ChargeRound {
         guard status != nil else { return }
         let taken = try theatre.orders(of: charge.event)
             .flatMap { [.confirmed, .pending].contains($0.orderStatus) ? $0.seatIDs : [] }
-        if mayBook, !charge.seats.contains(where: taken.contains) { fault(charge, "isn't booked") }
+        if mayBook, rivals.isEmpty, !charge.seats.contains(where: taken.contains) {
+            fault(charge, "isn't booked")
+        }
         for seat in charge.seats where try shop.isOnSale(seat, at: charge.event) {
             fault(charge, "has paid for \(seat), which is on sale")
+        }
+    }
+
+    /// The shop gives up the checkouts that are still open, which must free no paid seat.
+    private mutating func judgeSeatsOfUnbookedCharges(
+        except known: Set<String>, _ payments: [JSONValue]
+    ) throws {
+        let booked = payments.map { $0.string("reference") }
+        let orders = try theatre.shows.flatMap { try theatre.orders(of: $0) }
+        for order in orders where order.orderStatus == .pending {
+            let payment = order["payment"]?.string("payment_id") ?? ""
+            try theatre.attempt(
+                "POST /payments/\(payment)", #""status":"failed""#, as: MemoryNode.shop)
+            try theatre.attempt("DELETE /reservations/\(order.string("hold_id"))")
+        }
+        for charge in shop.charges
+        where !known.contains(charge.payment) && !booked.contains(charge.id) && charge.hasArrived
+            && charge.refunded < charge.amount && theatre.shows.contains(charge.event)
+        {
+            for seat in charge.seats where try shop.isOnSale(seat, at: charge.event) {
+                fault(charge, "has paid for \(seat), which a checkout has freed")
+            }
         }
     }
 
@@ -230,6 +262,6 @@ extension RepairBug {
     /// The bugs that `ChargeRound` must find. `Round` has no charge that names its seats.
     static let inCharges: [RepairBug] = [
         .knownPaymentIgnored, .lapsedPaymentIgnored, .refundedChargeBooked, .pastShowBooked,
-        .firstOfTwoChargesBooked, .unbookedSeatsOnSale,
+        .firstOfTwoChargesBooked, .unbookedSeatsOnSale, .contestedSaleResumed,
     ]
 }

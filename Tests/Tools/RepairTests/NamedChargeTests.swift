@@ -107,6 +107,32 @@ struct NamedChargeTests {
         #expect(try !shop.isOnSale("S-A-2", at: show))
     }
 
+    @Test mutating func anOldRefundedChargeDoesNotBlockTheSeatsNextBuyer() throws {
+        let old = shop.charge(try #require(try shop.checkOut(["S-A-1"], at: show)))
+        try shop.report(old)
+        try theatre.ask("POST /orders/\(old.order)/cancel")
+        theatre.node.settle()
+        try lose(["S-A-1"], at: show)
+        #expect(try repair() == [])
+        #expect(try theatre.orders(of: show).count { $0.orderStatus == .confirmed } == 1)
+    }
+
+    @Test mutating func aSaleStaysPausedWhileAnOpenCheckoutHasAPaidSeat() throws {
+        let open = try #require(try shop.checkOut(["S-A-1"], at: show, seconds: 900))
+        let kept = theatre.node.lastIndex
+        let giveUp = { [theatre] in
+            let call = "POST /payments/\(open.payment)"
+            try theatre.ask(call, #""status":"failed""#, as: MemoryNode.shop)
+            try theatre.attempt("DELETE /reservations/\(open.hold)")
+        }
+        try giveUp()
+        shop.charge(try #require(try shop.checkOut(["S-A-1"], at: show)))
+        try theatre.restore(through: kept)
+        #expect(try repair().contains { $0.contains("\(open.order) has S-A-1") })
+        try giveUp()
+        #expect(try !shop.isOnSale("S-A-1", at: show))
+    }
+
     @Test(arguments: [(0, 1), (500, 0)])
     mutating func aChargeThatIsListedTwiceIsBookedOnceIfItsRowsAgree(refunded: Int64, count: Int)
         throws

@@ -288,12 +288,20 @@ struct Repair {
     {
         guard books.lock.covers(event.id), event.status.isOnSaleOrPaused else { return "" }
         let name = "\(event.id) (\(event.name.lineForTerminal))"
-        let opens = !isKept && comparison.resumes(event, in: scope)
+        let reason: String? =
+            if isKept {
+                "as you have asked"
+            } else if !comparison.resumes(event, in: scope) {
+                "because it wasn't on sale before the restore"
+            } else if comparison.hasContestedSeat(event.id) {
+                "because a paid seat could be sold again. Settle its lines, and then resume it"
+            } else {
+                nil
+            }
         // A sale is open after `restore --open`, or if a run was killed while it had opened it.
-        let status: APIEventStatus = opens ? .onSale : .paused
+        let status: APIEventStatus = reason == nil ? .onSale : .paused
         if event.status != status { try set(status, ofEvent: event.id) }
-        let reason = isKept ? "as you have asked" : "because it wasn't on sale before the restore"
-        return opens ? "\(name) is on sale again.\n" : "\(name) stays paused, \(reason).\n"
+        return reason.map { "\(name) stays paused, \($0).\n" } ?? "\(name) is on sale again.\n"
     }
 
     /// Pauses an event after an error, which may have come while the sale was open for holds. A

@@ -21,8 +21,7 @@ extension Comparison {
         var seen: Set<String> = []
         for charge in named where seen.insert(charge.id).inserted {
             guard let purchase = charge.purchase else { continue }
-            // A second charge has the first one's payment id, so only its own ids identify it.
-            let references = charge.names.filter { $0 != purchase.payment } + [charge.id]
+            let references = charge.references
             if references.contains(where: { context.histories[$0] != nil }) { continue }
             if let payment = references.compactMap(books.payment).first {
                 noteNewOrder(of: charge, payment)
@@ -95,10 +94,25 @@ extension Comparison {
             isPaymentLost
             ? .paymentLost
             : charge.obstacle(in: event) ?? obstacle(in: event) ?? context.obstacle(charge, in: id)
-        if let obstacle { line.replaceStep(by: .charge(.chargeNotBooked(obstacle))) }
+        if let obstacle {
+            let isOwed = charge.refunded < charge.amount
+            let owner = order.seats.lazy.compactMap { [books] in books.owner(of: $0, in: id) }.first
+            line.replaceStep(by: .charge(.chargeNotBooked(obstacle, owner: isOwed ? owner : nil)))
+        }
         lines.append(line)
         bookings.append(booking)
         plant(.unbookedSeatsOnSale) { if obstacle != nil { bookings.removeLast() } }
+    }
+
+    /// Whether an order has a seat that an unbooked charge has paid for. If that order ends, as an
+    /// open checkout soon does, the seat goes back to the public. So the sale must stay paused.
+    func hasContestedSeat(_ event: String) -> Bool {
+        var isContested = lines.contains {
+            guard case .charge(.chargeNotBooked(_, let owner?))? = $0.finding else { return false }
+            return owner.event == event
+        }
+        plant(.contestedSaleResumed) { isContested = false }
+        return isContested
     }
 
     /// The id of this event, or of the one that was created in its place.
@@ -144,6 +158,9 @@ enum Obstacle: String {
 }
 
 extension Charge {
+    /// A second charge has the first one's payment id, so only these ids identify a charge.
+    fileprivate var references: [String] { names.filter { $0 != purchase?.payment } + [id] }
+
     fileprivate var hasArrived: Bool {
         unknownStatuses.isEmpty && purchase?.isUnderWay == false && amount > 0
     }
@@ -193,7 +210,11 @@ private struct PurchaseContext {
                 histories[payment.reference ?? payment.id] = history
             }
         }
-        for charge in named {
+        // A charge that has an order is no rival, because that order may have been cancelled since.
+        for charge in named
+        where !charge.references.contains(where: {
+            histories[$0] != nil || comparison.books.payment($0) != nil
+        }) {
             for seat in charge.purchase?.seats ?? [] {
                 let key = [comparison.event(charge.purchase?.event), seat]
                 chargesBySeat[key, default: []].append(charge)

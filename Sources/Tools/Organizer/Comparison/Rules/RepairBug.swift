@@ -4,7 +4,7 @@ enum RepairBug: CaseIterable {
     case reservationForgotten, soldInAnotherName, feeForgotten, goodwillTooHigh, handoverForgotten
     case payoutForgotten, disputeForgotten, priceForgotten, blockForgotten, dueRefundUntold
     case knownPaymentIgnored, lapsedPaymentIgnored, refundedChargeBooked, pastShowBooked
-    case firstOfTwoChargesBooked, unbookedSeatsOnSale
+    case firstOfTwoChargesBooked, unbookedSeatsOnSale, contestedSaleResumed
 
     #if MUTANTS
         /// Each test has its own value, so tests can run in parallel.

@@ -152,8 +152,16 @@ extension Comparison.Line {
             return charge?.isOurs == true
                 ? "unclear: no order is known. Ask the buyer for the seats"
                 : "unclear: is it for an order in this list, or another shop's?"
-        case .chargeNotBooked(let obstacle):
-            return "unclear: this charge isn't booked, because \(obstacle.rawValue)"
+        case .chargeNotBooked(let obstacle, let owner):
+            let text = "unclear: this charge isn't booked, because \(obstacle.rawValue)"
+            guard let owner else { return text }
+            let seats = owner.seats.filter((order?.seats ?? []).contains).joined(separator: " ")
+            let remedy =
+                owner.isBooked
+                ? "If it was cancelled after the backup, cancel it again"
+                : "If its payment has failed, run `holdfast order release \(owner.id)`"
+            return "\(text). \(owner.id) has \(seats). \(remedy), and compare again. Until then, "
+                + "this sale stays paused"
         case .refundDue(let amount, let isDisputed):
             return isDisputed
                 ? "unclear: \(money(amount)) is due only if you win the dispute"

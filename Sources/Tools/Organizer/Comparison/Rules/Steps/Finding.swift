@@ -57,7 +57,8 @@ indirect enum Finding {
         case refundedForUnknownRefund(Int64)
         case partWithoutOrder(Int64)
         case chargeWithoutOrder
-        case chargeNotBooked(Obstacle)
+        /// With an order that has one of the charge's seats. That seat can't be set aside.
+        case chargeNotBooked(Obstacle, owner: OrderState? = nil)
         case refundDue(Int64, isDisputed: Bool)
         case cancelledWithoutRefund
     }
