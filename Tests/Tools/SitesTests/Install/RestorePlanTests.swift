@@ -112,7 +112,7 @@ struct RestorePlanTests {
         let text = RestoreAdvice(request: request, view: view).repair(changes: []).joined()
         #expect(
             text.contains(
-                /Stop .* Export .* --apply PAYMENTS .* take_payment .* Start .* reconcile/))
+                /Stop .* Export .* --apply PAYMENTS .* recheck .*Start .* reconcile/))
     }
 
     /// A sale whose webhook never came leaves a line, so the lock would keep its shop out.
