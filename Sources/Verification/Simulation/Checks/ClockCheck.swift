@@ -17,6 +17,9 @@ struct ClockCheck {
     /// How far ahead the log's clock is already allowed to be. A lead that an earlier membership
     /// justified stays valid when the members change.
     private var leadKept = Milliseconds.zero
+    /// Each membership, and when it was last in force. Every node keeps the log's clock, so a
+    /// follower may have taken the time from one membership, and stamp it in the next.
+    private var memberships: [(voterSets: VoterSets, until: UInt64)] = []
     /// For each node, when it has heard each clock show the right time, its own included.
     private var hearings: [Hearing: (since: UInt64, until: UInt64)] = [:]
     private var hasLaggingClock = false
@@ -98,14 +101,19 @@ struct ClockCheck {
     mutating func checkLead(
         of stamp: WallTime, _ voterSets: VoterSets, _ machines: [NodeMachine], at time: UInt64
     ) -> String? {
+        if memberships.last?.voterSets == voterSets { memberships.removeLast() }
+        memberships.append((voterSets, time))
         let lead = stamp - Self.trueTime(at: time)
         guard lead > leadKept + Self.leadMax else { return nil }
         record(machines, at: time)
         let moments = leads.mapValues { $0.filter { lead <= $0.lead + Self.leadMax }.map(\.at) }
         let wasMajorityAhead = moments.values.joined().contains { first in
-            voterSets.hasQuorum { member in
+            func wasAhead(_ member: NodeID) -> Bool {
                 moments[member]?.contains { first <= $0 && $0 <= first + overlapNanoseconds }
                     == true
+            }
+            return memberships.contains {
+                first <= $0.until + overlapNanoseconds && $0.voterSets.hasQuorum(wasAhead)
             }
         }
         guard wasMajorityAhead else { return "the log is \(lead) ahead of the true time" }

@@ -125,7 +125,9 @@ extension Books {
             $0.status == .succeeded && !$0.reference.isEmpty
         }
         let named = paid.first { $0.reference == report.charge }
-        let charge = named ?? paid.first { $0.id == report.payment }
+        // A payment that was given up still has the reference of its charge.
+        let own = inventory.order(order)?.payments.first { $0.id == report.payment }
+        let charge = named ?? (report.charge == "" || own?.status == .succeeded ? own : nil)
         let first = paid.first {
             payments[$0.id]?.lackedReference == true && $0.reference == charge?.reference
         }
