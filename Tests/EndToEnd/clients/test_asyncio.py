@@ -42,6 +42,12 @@ def await_threads(monkeypatch):
                               "the end of the calls' threads")
 
 
+def run_loop(coroutine):
+    """Playwright leaves a loop running on the main thread, so `asyncio.run` needs another."""
+    with ThreadPoolExecutor(1) as pool:
+        return pool.submit(asyncio.run, coroutine).result()
+
+
 async def until(condition):
     """Waits on the loop's default threads, so both the loop and those threads must be free."""
     await asyncio.to_thread(wait_until, condition)
@@ -92,7 +98,7 @@ def test_400_waiting_calls_block_neither_the_loop_nor_its_threads_nor_another_ca
     paths, may_answer = [f"/waiting/{number}" for number in range(400)], threading.Event()
     machine.socket.listen(len(paths))
     machine.before_answer = lambda path: may_answer.wait() and None if path in paths else None
-    assert asyncio.run(main()) == paths
+    assert run_loop(main()) == paths
 
 
 @pytest.mark.parametrize(("module", "name"), [
@@ -116,7 +122,7 @@ def test_a_call_that_is_cancelled_while_it_connects_sends_nothing(
     monkeypatch.setenv("SSL_CERT_FILE", str(folder / "certificate.pem"))
     monkeypatch.setattr(module, name, hang)
     with Machine("A", tls=tls) as machine:
-        asyncio.run(main())
+        run_loop(main())
         await_threads()
     assert machine.calls == ["/orders/ord_1"]
 
@@ -143,7 +149,7 @@ def test_a_cancelled_call_closes_only_its_own_connection(machine, await_threads,
     both_arrived, is_closed = threading.Barrier(2), threading.Event()
     machine.before_answer = answer
     monkeypatch.setattr(holdfast, "ANSWER_SECONDS_MAX", HOUR)
-    asyncio.run(main())
+    run_loop(main())
     assert machine.calls[2:] == ["/orders/never", "/orders/last"]
     assert len(set(machine.connections)) == 2
 
@@ -159,7 +165,7 @@ def test_a_call_that_is_cancelled_between_attempts_ends_at_once(machine, await_t
     caplog.handler.addFilter(lambda record: traces.append(trace.get(None)) or True)
     machine.before_answer = lambda path: (429, {"Retry-After": str(HOUR)})
     try:
-        asyncio.run(main())
+        run_loop(main())
         await_threads()
     finally:
         caplog.handler.filters.clear()
@@ -176,7 +182,7 @@ def test_a_cancelled_call_makes_no_further_attempt_while_the_loop_is_busy(machin
 
     is_cancelled = threading.Event()
     machine.before_answer = lambda path: is_cancelled.wait() and (503, {})
-    asyncio.run(main())
+    run_loop(main())
     assert machine.calls == ["/orders/ord_1"]
 
 
@@ -212,11 +218,11 @@ def test_a_sale_that_is_cancelled_during_its_charge_is_finished_by_the_next_call
         sale = await holdfast_basket.sell_basket_async(client, till, basket)
         assert (sale["step"], sale["failure"]) == ("undone", "declined")
         assert till.charging_tasks == [call, asyncio.current_task()]
+        assert threading.current_thread() not in till.threads
 
     basket = {"key": "k", "user_id": "ann", "parts": []}
     till = Till(basket)
-    asyncio.run(main())
-    assert threading.current_thread() not in till.threads
+    run_loop(main())
 
 
 def test_a_cancelled_sale_ends_only_after_the_tills_blocking_method(machine):
@@ -236,4 +242,4 @@ def test_a_cancelled_sale_ends_only_after_the_tills_blocking_method(machine):
     basket = {"key": "k", "user_id": "ann", "parts": []}
     till, has_begun, may_end = Till(basket), threading.Event(), threading.Event()
     till.load = lambda key: has_begun.set() or may_end.wait() and till.sale
-    asyncio.run(main())
+    run_loop(main())

@@ -25,7 +25,7 @@ COMPLETIONS = [
     ("holdfast-payments razorpay --publ", ""), ("holdfast-install --ap", ""),
     ("holdfast-install ha", ""), ("holdfast-install si", "te"),
     ("holdfast-install d --restore ha", "ll.csv"), ("holdfast-cluster kill ha", ""),
-    ("holdfast-cluster up --webh", ""), ("holdfast-cluster up --base", "-port"),
+    ("holdfast-cluster up --webh", "ooks"), ("holdfast-cluster up --base", "-port"),
 ]
 
 

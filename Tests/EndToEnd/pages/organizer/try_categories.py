@@ -69,6 +69,7 @@ def test_a_category_gets_its_seats_by_dragging_and_copies_keep_it(page, theatre,
     see(page, "Saved.")
     follow(page, "Details")
     follow(page, "Add dates")
+    see(page, "More dates for")
     enter(page, Starts="2031-04-04T19:30")
     press(page, "Save as draft")
     see(page, "is saved")
