@@ -138,7 +138,7 @@ def test_the_alerts_name_what_a_machine_lacks(site: Machines, tmp_path: Path) ->
     require("prometheus", "prometheus")
     exporter = require("prometheus-blackbox-exporter", "prometheus-blackbox-exporter")
     site.start_programs()
-    issue(tmp_path, "-10d")
+    issue(tmp_path, "-21d")
     site.serve_at(HOSTS[:2])
     site.stop("backup-3")
     address = f"127.0.0.1:{free_port()}"

@@ -14,6 +14,7 @@ import pytest
 from cluster import wait_until
 from commands import attempt, running
 from debian_machine import Machine
+from site_restores import call
 from three_machines import INSTALL, WRITE, Network
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
@@ -254,7 +255,7 @@ def test_a_machine_that_is_down_is_left_out_of_a_renewal_and_caught_up(
         assert status_with(first, "leaked", 2) == "401"
     finally:
         third = network.switch_on(3)
-    wait_until(lambda: "keys_outdated" in first.run("curl -s 10.0.0.1:8101/health"), "the alarm")
+    wait_until(lambda: "keys_outdated" in str(call(first, 1, "/health")), "the alarm")
     assert status_with(first, "leaked", 3) == "401"
     assert status_with(first, "tickets/seller-key", 3) == "503"
     first.run("holdfast-install tickets")
