@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from cluster import Cluster
 from commands import HOLDFAST, run
-from repairs import compare, is_locked, restore_for_repair
+from repairs import comparison, is_locked, restore_for_repair
 
 ORDER_COUNT = 12_000
 
@@ -44,9 +44,10 @@ def test_the_repair_books_lost_orders_about_as_fast_as_the_import(tmp_path: Path
         restore_for_repair(cluster, backup)
 
         start = time.monotonic()
-        outcome = compare(cluster, "--changes", "changes", "--apply")[:2]
+        repair = comparison(cluster, "--changes", "changes", "--apply")
+        _, messages = repair.communicate()
         repaired = time.monotonic() - start
-        assert (outcome, is_locked(cluster)) == ((0, []), False)
+        assert (repair.returncode, is_locked(cluster)) == (0, False), messages
         assert cluster.ask("GET", f"/events/{show}/totals")["sold"] == ORDER_COUNT
     print(f"{ORDER_COUNT} orders: import {imported:.1f} s, repair {repaired:.1f} s")
     assert repaired < 3 * imported

@@ -124,11 +124,11 @@ extension Comparison {
     }
 
     private func booking(of history: OrderHistory) -> Booking {
-        var order = history.booking.order
-        order.event = books.replacements[order.event] ?? order.event
+        let (booked, last) = (history.booking.order, history.last.order)
         // A name that was corrected or erased later isn't written again.
-        if history.last.order.user == order.user { order.holder = history.last.order.holder }
-        order.metadata = history.last.order.metadata
+        let order = OrderState(
+            booked, event: books.replacements[booked.event] ?? booked.event,
+            holder: last.user == booked.user ? last.holder : booked.holder, metadata: last.metadata)
         let former = order.exchange.flatMap { current(of: $0.order) }
         let reference = order.payment?.reference ?? charge(of: order)?.reference ?? history.id
         var seller = history.record.seller

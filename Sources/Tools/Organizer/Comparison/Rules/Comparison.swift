@@ -121,9 +121,7 @@ struct Comparison {
         origins = matcher.origins
         let families = Dictionary(grouping: books.ordersByAge) { family(of: $0.id) }
         self.families = families
-        let ordered = histories.values.sorted {
-            ($0.booking.stamp, $0.id) < ($1.booking.stamp, $1.id)
-        }
+        let ordered = Array(histories.values).sorted(byTime: \.booking.stamp)
         compareErasuresAndKeys()
         for history in ordered { compareUnusedMoney(of: history) }
         for history in ordered { compareFailedPayouts(of: history) }

@@ -21,6 +21,7 @@ struct OrderHistory {
 
     /// The order as it must be sold again: as it was booked, or else as it was last reserved.
     var booking: Snapshot { course.first ?? last }
+    var first: Snapshot { record.snapshots[0] }
     var last: Snapshot { course.last ?? record.snapshots[record.snapshots.count - 1] }
 
     init(_ id: String, _ record: ShopRecords.Order) {
@@ -68,6 +69,13 @@ struct OrderHistory {
     }
 }
 
+extension [OrderHistory] {
+    /// Oldest first, and then by id. It sorts only the keys, because a history is slow to copy.
+    func sorted(byTime time: (OrderHistory) -> Stamp) -> [OrderHistory] {
+        enumerated().map { (time($1), $1.id, $0) }.sorted(by: <).map { self[$0.2] }
+    }
+}
+
 /// Finds the order that repeats a lost one. It has another id, so these facts must identify it:
 ///
 /// | the lost order | its repetition has |
@@ -107,9 +115,7 @@ struct OrderMatcher {
     init(_ shop: ShopRecords, _ books: ClusterBooks, chargeIDs: [String: String]) {
         self.books = books
         let all = books.ordersByAge
-        let recorded = shop.orders.map(OrderHistory.init).sorted {
-            ($0.record.snapshots[0].stamp, $0.id) < ($1.record.snapshots[0].stamp, $1.id)
-        }
+        let recorded = shop.orders.map(OrderHistory.init).sorted(byTime: \.first.stamp)
         for exchange in (all + recorded.map(\.booking.order)).compactMap(\.exchange) {
             exchangedSeats[exchange.order, default: []] += exchange.seats
         }

@@ -7,7 +7,10 @@ import Primitives
 // repair and import orders decide on these types. Amounts are in minor units, such as cents.
 
 /// An order, as a change or the cluster shows it.
-struct OrderState {
+///
+/// It never changes. It is a class because a comparison copies each order many times, and copying a
+/// struct of this size takes most of a large repair's time.
+final class OrderState: Sendable {
     typealias Status = APIOrderStatus
 
     /// One seat's price and ticket type.
@@ -53,7 +56,7 @@ struct OrderState {
     }
 
     let id: String
-    var event: String
+    let event: String
     let hold: String
     let status: Status
     /// A cancelled or failed order still lists its last seats.
@@ -62,9 +65,9 @@ struct OrderState {
     let amount: Int64
     let refunded: Int64?
     let currency: Currency
-    var holder: Holder
+    let holder: Holder
     let reference: JSONValue?
-    var metadata: JSONValue?
+    let metadata: JSONValue?
     let payments: [Payment]
     /// The payment that has paid for the order, or else the last attempt. Nil for a reissue (the
     /// same seats with new ticket codes), because its payments belong to the order that it
@@ -132,6 +135,16 @@ struct OrderState {
         }
         let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown
+    }
+
+    /// A copy of the order, with these three fields in place of its own.
+    init(_ order: OrderState, event: String, holder: Holder, metadata: JSONValue?) {
+        (self.event, self.holder, self.metadata) = (event, holder, metadata)
+        (id, hold, status, createdAt) = (order.id, order.hold, order.status, order.createdAt)
+        (listedSeats, fares, exchange) = (order.listedSeats, order.fares, order.exchange)
+        (amount, refunded, currency) = (order.amount, order.refunded, order.currency)
+        (payments, payment, openRefunds) = (order.payments, order.payment, order.openRefunds)
+        (reference, hasRebate) = (order.reference, order.hasRebate)
     }
 }
 

@@ -174,8 +174,10 @@ extension ShopRecords.Order {
         }
         var order = self
         for (index, old) in snapshots.enumerated() where isErased(old.order.user, old.stamp.at) {
-            order.snapshots[index].order.holder.details = nil
-            order.snapshots[index].order.metadata = nil
+            var holder = old.order.holder
+            holder.details = nil
+            order.snapshots[index].order = OrderState(
+                old.order, event: old.order.event, holder: holder, metadata: nil)
         }
         for (index, old) in creditors.enumerated() where isErased(old.holder.user, old.at) {
             order.creditors[index].holder.details = nil
