@@ -89,14 +89,25 @@ def check_page(cashier: Client, page_id: str, payment_id: str, must_close: bool)
     return True
 
 
+def find_payment(cashier: Client, intent_id: str) -> str:
+    """After a restore, the repair gives a lost payment a new id. Empty if there is none."""
+    orders = cashier.read_all(f"/orders/search?q={intent_id}")
+    payments = [payment for order in orders for payment in order["payments"]]
+    return next((one["payment_id"] for one in payments if one.get("reference") == intent_id), "")
+
+
 def report_charge(cashier: Client, intent_id: str) -> None:
     """Reports the charge as it is now, so notices may come late, twice or out of order."""
     intent = stripe.PaymentIntent.retrieve(intent_id)
     if intent.status != "succeeded" or "payment_id" not in intent.metadata:
         return
     payment_id = intent.metadata["payment_id"]
-    cashier.report_payment(payment_id, "succeeded", intent_id, method="stripe",
-                           expected_amount=intent.amount_received, refund_if_unused=True)
+    try:
+        cashier.report_payment(payment_id, "succeeded", intent_id, method="stripe",
+                               expected_amount=intent.amount_received, refund_if_unused=True)
+    except Problem as problem:
+        if problem.status != 404 or not (payment_id := find_payment(cashier, intent_id)):
+            raise
     for dispute in stripe.Dispute.list(payment_intent=intent_id).auto_paging_iter():
         outcome = dispute.status
         if outcome in ("warning_needs_response", "warning_under_review"):

@@ -89,3 +89,41 @@ def test_paid_seats_come_back_from_stripes_export_alone(tmp_path: Path, form: st
         site.node.admin.cancel(bob["order_id"])
         site.settle()
         assert [one["amount"] for one in site.stripe_list("refunds")] == [4500, 9000]
+
+
+def test_disputes_and_refunds_reach_an_order_that_was_booked_again(tmp_path: Path) -> None:
+    with contextlib.ExitStack() as stack:
+        site = Site(tmp_path, stack)
+        sale, export = Sale(site), tmp_path / "payments"
+        site.back_up()
+        site.pay(sale.check_out("ann", 1), "createDispute")
+        site.pay(sale.check_out("bob", 2))
+        site.restore()
+        export.write_text(export_as("dashboard", site))
+        key = tmp_path / "repair-key"
+        assert site.holdfast("order", "compare", export, "--apply", key_file=key).returncode == 0
+
+        def waits() -> list[str]:
+            site.settle()
+            return sorted(refund["waits_for"] for refund in site.node.seller.owed_refunds())
+
+        site.advance(5)
+        site.stripe("/dashboard/balance", {"available": 0})
+        for order in site.node.admin.event_orders(sale.event):
+            site.node.admin.cancel(order["order_id"])
+        assert waits() == waits() == ["dispute", "provider"]
+        site.stripe("/dashboard/balance", {"available": 10**9})
+        assert waits() == ["dispute"]
+
+
+def test_a_charge_without_seats_is_listed_with_the_reference_for_a_sale(tmp_path: Path) -> None:
+    with contextlib.ExitStack() as stack:
+        site = Site(tmp_path, stack)
+        sale, export = Sale(site), tmp_path / "payments"
+        site.back_up()
+        site.pay(sale.check_out("ann", 1))
+        site.restore()
+        export.write_text(export_as("dashboard", site).replace("S-A-1", ""))
+        done = site.holdfast("order", "compare", export, key_file=tmp_path / "repair-key")
+        (intent,) = site.stripe_list("payment_intents")
+        assert f"sell them with the reference {intent['id']}" in done.stdout

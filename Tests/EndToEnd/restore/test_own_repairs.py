@@ -164,6 +164,7 @@ def test_a_person_decides_whether_a_show_stays_cancelled(shop):
     assert (buyer["order_id"], "both the seats" in buyer["advice"]) == (order["order_id"], True)
     assert (code, line["advice"].endswith(f"holdfast event cancel {show}")) == (3, True)
     assert "1 of its refunds were paid out" in line["advice"]
+    assert "before you unlock" in line["advice"]
     repairer = shop.cluster.client((shop.cluster.folder / "repair-key").read_text().strip())
     assert repairer.call("GET", f"/orders/{order['order_id']}").json["status"] == "confirmed"
     repairer.call("PATCH", f"/events/{show}", {"status": "cancelled"})

@@ -32,7 +32,7 @@ struct OrderComparisonTests {
 
     private static func unclear(_ sum: String, of order: Int) -> String {
         "unclear: \(sum) EUR of ord_\(order) was refunded. For which seats, if any? If Holdfast "
-            + "refunded them, cancel them with --refund \(sum)"
+            + "refunded them, cancel them with --refund \(sum), and compare again"
     }
 
     /// An order with its amount, and what has been refunded.

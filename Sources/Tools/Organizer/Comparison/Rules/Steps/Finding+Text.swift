@@ -141,7 +141,8 @@ extension Comparison.Line {
         case .refundedForUnknownSeats(let excess):
             let number = charge?.currency.text(excess) ?? ""
             return "unclear: \(charged(excess)) of \(orderID) was refunded. For which seats, if "
-                + "any? If Holdfast refunded them, cancel them with --refund \(number)"
+                + "any? If Holdfast refunded them, cancel them with --refund \(number), and "
+                + "compare again"
         case .refundedForUnknownRefund(let excess):
             return "unclear: the provider has refunded \(charged(excess)) more than the ledger "
                 + "shows. Confirm the open refund that it was for, so that nobody pays it again"
@@ -149,9 +150,13 @@ extension Comparison.Line {
             let sum = charged(amount)
             return "unclear: no order is known for \(sum) of this. Ask the buyer for the seats"
         case .chargeWithoutOrder:
-            return charge?.isOurs == true
-                ? "unclear: no order is known. Ask the buyer for the seats"
-                : "unclear: is it for an order in this list, or another shop's?"
+            guard let charge, charge.isOurs else {
+                return "unclear: is it for an order in this list, or another shop's?"
+            }
+            // The line shows Stripe's `ch_1`, but the shop can refund only its `pi_1`.
+            let how = ", and sell them with the reference \(charge.reference)"
+            return "unclear: no order is known. Ask the buyer for the seats"
+                + (charge.reference == charge.id ? "" : how)
         case .chargeNotBooked(let obstacle, let owner):
             let text = "unclear: this charge isn't booked, because \(obstacle.rawValue)"
             guard let owner else { return text }
@@ -181,7 +186,10 @@ extension Comparison.Line {
             return
                 "run the command again, because this event isn't repaired. Its error is: \(reason)"
         case .eventClosed(let status, let payouts):
-            let paid = payouts > 0 ? ", and \(payouts) of its refunds were paid out" : ""
+            let paid =
+                payouts > 0
+                ? ", and \(payouts) of its refunds were paid out. Decide before you unlock, or "
+                    + "they can be paid again" : ""
             return "this event was \(status) after the backup\(paid). \(unlessMistake) run: "
                 + "holdfast event \(status == .cancelled ? "cancel" : "end") \(id)"
         case .cancellationWasScheduled(let time):
