@@ -127,3 +127,27 @@ def test_a_charge_without_seats_is_listed_with_the_reference_for_a_sale(tmp_path
         done = site.holdfast("order", "compare", export, key_file=tmp_path / "repair-key")
         (intent,) = site.stripe_list("payment_intents")
         assert f"sell them with the reference {intent['id']}" in done.stdout
+
+
+def test_the_shop_refunds_an_order_that_was_booked_after_the_lock(tmp_path: Path) -> None:
+    with contextlib.ExitStack() as stack:
+        site = Site(tmp_path, stack)
+        sale, export = Sale(site), tmp_path / "payments"
+        sale.check_out("ann", 1)
+        site.back_up()
+        (hold,) = site.node.seller.live_holds(sale.event, "ann")
+        site.post(f"/holds/{hold['hold_id']}/release", None, sale.browsers["ann"])
+        site.pay(sale.check_out("bob", 1))
+        site.restore()
+        export.write_text(export_as("dashboard", site))
+        repair = ["order", "compare", export, "--apply"]
+        done = site.holdfast(*repair, "--unlock", key_file=tmp_path / "repair-key")
+        assert "stays paused" in done.stdout
+
+        site.holdfast("order", "release", site.node.admin.user_orders("ann")[0]["order_id"])
+        site.holdfast(*repair)
+        site.holdfast("event", "resume", sale.event)
+        assert site.holdfast(*repair).returncode == 0
+        site.node.admin.cancel(site.node.admin.user_orders("bob")[0]["order_id"])
+        site.settle()
+        assert [one["amount"] for one in site.stripe_list("refunds")] == [4500]

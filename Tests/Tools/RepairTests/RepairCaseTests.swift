@@ -322,6 +322,24 @@ struct RepairCaseTests {
         #expect(try theatre.owed(by: MemoryNode.shop).count == (namesSeller ? 1 : 0))
     }
 
+    @Test(arguments: [("admin", nil), ("admin", "globe"), ("organizer", nil), ("seller", nil)])
+    func onlyAnAdminOfTheWholeClusterSellsInAnotherName(role: String, organization: String?) throws
+    {
+        let scope = organization.map { #","organization":"\#($0)""# } ?? ""
+        let key = try theatre.ask("POST /keys", #""name":"eve","role":"\#(role)"\#(scope)"#)
+            .string("key")
+        let wanted = #""client_reservation_id":"1","seat_ids":["S-A-1"],\#(person("ann"))"#
+        let hold = try theatre.ask("POST /events/\(show)/reservations", wanted)
+        let order = try theatre.attempt(
+            "POST /reservations/\(hold.string("hold_id"))/commit",
+            #""paid":{"method":"card","reference":"ch_1","amount":4000,"currency":"EUR"}"#, as: key,
+            headers: "Holdfast-Seller: shop\r\n")
+        #expect((order != nil) == (organization == nil))
+        if let order { try theatre.ask("POST \(path(order))/cancel") }
+        let isShops = role == "admin" && organization == nil
+        #expect(try theatre.owed(by: MemoryNode.shop).count == (isShops ? 1 : 0))
+    }
+
     /// Every seller sees the refunds of cash.
     @Test(arguments: [Theatre.Way.shopsCard, .cash])
     func cancelledOrderThatIsBookedByHandHasALineIfItsRefundIsUnseen(way: Theatre.Way) throws {

@@ -37,11 +37,16 @@ extension Route {
 }
 
 extension Credential {
-    /// Switches the repair's credential to the seller that the header `Holdfast-Seller` names. The
+    /// Switches an admin's credential to the seller that the header `Holdfast-Seller` names. The
     /// repair repeats a lost sale or payout in its seller's name, because only that seller may
     /// later cancel the order and pay out its refunds.
+    ///
+    /// A repair may go on after its own key was revoked, so every admin of the whole cluster may do
+    /// this. They gain no right, because they can issue a key of any name.
     mutating func actForSeller(namedIn head: RequestHead) throws(Problem) {
-        guard let name = head.fields.text("holdfast-seller") else { return }
+        guard role == .admin, issued?.organization == nil, issued?.event == nil,
+            let name = head.fields.text("holdfast-seller")
+        else { return }
         let organization = head.fields.text("holdfast-organization")
         let areNames = [name, organization ?? name].allSatisfy {
             Array($0.utf8).withUnsafeBufferPointer(\.isID)

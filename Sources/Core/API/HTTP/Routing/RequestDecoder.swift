@@ -158,8 +158,7 @@ package final class RequestDecoder: Sendable {
             }
             var credential = try credential(of: head, for: route, standing, keys)
             if isUnderRepair { try route.checkDuringRepair(credential, head) }
-            // The key that repairs a restored cluster may act in a seller's name.
-            if credential.isRepair { try credential.actForSeller(namedIn: head) }
+            try credential.actForSeller(namedIn: head)
             if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
             if route.isJSON, !credential.isUnconfirmed { try checkContentType(of: head) }
             return Incoming(

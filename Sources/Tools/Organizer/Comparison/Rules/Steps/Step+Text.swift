@@ -100,8 +100,8 @@ extension Payout {
 }
 
 extension Seller {
-    /// The headers that make a call with the repair's API key count as this seller's. Other API
-    /// keys can't use them.
+    /// The headers that make a call with an admin's API key, such as the repair's, count as this
+    /// seller's.
     var headers: [(name: StaticString, value: String)] {
         var headers: [(name: StaticString, value: String)] = [("Holdfast-Seller", name)]
         if let organization { headers.append(("Holdfast-Organization", organization)) }
