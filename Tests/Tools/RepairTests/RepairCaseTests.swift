@@ -340,6 +340,12 @@ struct RepairCaseTests {
         #expect(try theatre.owed(by: MemoryNode.shop).count == (isShops ? 1 : 0))
     }
 
+    @Test func anAdminCannotIssueAKeyInAnotherName() throws {
+        let key = try theatre.ask(
+            "POST /keys", #""name":"spare","role":"admin""#, headers: "Holdfast-Seller: shop\r\n")
+        #expect(key.string("created_by") == MemoryNode.organizer)
+    }
+
     /// Every seller sees the refunds of cash.
     @Test(arguments: [Theatre.Way.shopsCard, .cash])
     func cancelledOrderThatIsBookedByHandHasALineIfItsRefundIsUnseen(way: Theatre.Way) throws {

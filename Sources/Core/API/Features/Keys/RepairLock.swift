@@ -42,9 +42,11 @@ extension Credential {
     /// later cancel the order and pay out its refunds.
     ///
     /// A repair may go on after its own key was revoked, so every admin of the whole cluster may do
-    /// this. They gain no right, because they can issue a key of any name.
-    mutating func actForSeller(namedIn head: RequestHead) throws(Problem) {
+    /// this. They gain no right, because they can issue a key of any name. They can do it only in a
+    /// seller's calls, so that `created_by` still shows who has issued a key.
+    mutating func actForSeller(namedIn head: RequestHead, on route: Route) throws(Problem) {
         guard role == .admin, issued?.organization == nil, issued?.event == nil,
+            isRepair || route.isOpen(to: .seller),
             let name = head.fields.text("holdfast-seller")
         else { return }
         let organization = head.fields.text("holdfast-organization")

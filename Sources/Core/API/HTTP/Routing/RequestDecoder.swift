@@ -158,7 +158,7 @@ package final class RequestDecoder: Sendable {
             }
             var credential = try credential(of: head, for: route, standing, keys)
             if isUnderRepair { try route.checkDuringRepair(credential, head) }
-            try credential.actForSeller(namedIn: head)
+            try credential.actForSeller(namedIn: head, on: route)
             if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
             if route.isJSON, !credential.isUnconfirmed { try checkContentType(of: head) }
             return Incoming(

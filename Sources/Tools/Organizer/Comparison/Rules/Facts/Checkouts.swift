@@ -12,19 +12,23 @@ struct Checkout: Hashable {
 /// begins alike, such as with `pi_`. The event's own payments count before its organization's.
 struct Checkouts {
     private let books: ClusterBooks
+    /// The issued keys, and the sellers in the shop's records. Nil if the keys can't be listed.
+    private let knownSellers: Set<Seller>?
     /// How often each was used, by event or organization, and by the beginning of the reference.
     /// The beginning is nil for the charges in the export.
     private var counts: [[String?]: [Checkout: Int]] = [:]
 
     init(_ comparison: Comparison) {
         books = comparison.books
+        knownSellers = books.lock.owners?.union(
+            comparison.histories.values.compactMap(\.record.seller))
         func count(_ event: String?, _ reference: String?, _ name: String?, _ way: PaymentMethod?) {
             guard let event, let reference, let name, let way, name != RepairLock.keyName,
                 way != .cash, way != .imported
             else { return }
             let kind = comparison.charges[reference] == nil ? Self.beginning(of: reference) : nil
             let checkout = Checkout(seller: seller(name, in: event), method: way.description)
-            for scope in [event, checkout.seller.organization] {
+            for scope in [event, organization(of: event)] {
                 counts[[scope, kind], default: [:]][checkout, default: 0] += 1
             }
         }
@@ -41,7 +45,7 @@ struct Checkouts {
     func checkout(of charge: Charge, in event: String) -> Checkout {
         let usual = seller("seller", in: event)
         let keys = [nil, Self.beginning(of: charge.reference)].flatMap { kind in
-            [[event, kind], [usual.organization, kind]]
+            [[event, kind], [organization(of: event), kind]]
         }
         let best = keys.compactMap { counts[$0] }.first?.max {
             ($0.value, $0.key.seller.name, $0.key.method)
@@ -51,8 +55,15 @@ struct Checkouts {
         return best?.key ?? Checkout(seller: usual, method: method)
     }
 
+    /// A payment shows only its key's name. That key is of the event's organization, or else it has
+    /// none, as when one shop sells for several organizers.
     private func seller(_ name: String, in event: String) -> Seller {
-        Seller(name: name, organization: books.log(of: event).first?.organization)
+        let own = Seller(name: name, organization: organization(of: event))
+        return knownSellers?.contains(own) == false ? Seller(name: name, organization: nil) : own
+    }
+
+    private func organization(of event: String) -> String? {
+        books.log(of: event).first?.organization
     }
 
     private static func beginning(of reference: String) -> String {
