@@ -14,7 +14,7 @@ from commands import PROGRAMS, attempt, require, run, running
 COMPLETIONS = [
     ("holdfast eve", "nt"), ("holdfast event unb", "lock"), ("holdfast event ha", ""),
     ("holdfast event --url http://a:1 pau", "se"), ("holdfast event show ha", ""),
-    ("holdfast event add --pri", "ce"), ("holdfast event show e --pri", ""),
+    ("holdfast event add --max", "-seats"), ("holdfast event show e --pri", ""),
     ("holdfast event add --price A=1 --cur", "rency"), ("holdfast event add --name ha", ""),
     ("holdfast order list e --status con", "firmed"), ("holdfast order list --status=pe", "nding"),
     ("holdfast order dispute o p d w", "on"), ("holdfast venue add ha", "ll.csv"),
