@@ -145,15 +145,33 @@ def test_an_errors_id_is_in_the_logs_of_the_edge_and_the_node(cluster, name, tmp
                 assert [line["status"] for line in lines_of([log], found)] == [status]
         assert "secret" not in log.read_text()
 
-        # Nothing listens for group 1, so the edge answers by itself.
-        for method, path in [("GET", "/events"), ("GET", "/ledger"), ("POST", "/sessions"),
-                             ("POST", "/keys")]:
-            request_id = uuid.uuid4().hex
-            status, headers, body = client.call(
-                method, f"{path}?group=1", X_Request_Id=request_id, Holdfast_Call=request_id)
-            assert (status, headers["Request-Id"]) == (504, request_id)
-            assert json.loads(body)["request_id"] == request_id
-            assert lines_of([log], request_id)[0]["status"] == 504
+
+@pytest.mark.parametrize("name", ["nginx", "haproxy"])
+def test_an_edges_own_answer_has_the_requests_id(name, tmp_path):
+    def check(method, path, expected):
+        request_id = uuid.uuid4().hex
+        status, headers, body = Client(port, tls=False).call(
+            method, path, X_Request_Id=request_id, Holdfast_Call=request_id)
+        assert (status, headers["Request-Id"]) == (expected, request_id), path
+        assert json.loads(body)["request_id"] == request_id
+        assert lines_of([log], request_id)[0]["status"] == expected
+
+    # The node stays ready, because HAProxy's answer changes once its health checks have failed.
+    def answer_only_checks(request, connection):
+        if request.path in ("/healthz", "/readyz"):
+            connection.sendall(answer(200))
+
+    with (
+        Server(answer_only_checks) as node,
+        edge_before([node.server_address[1]], name, tmp_path) as (port, log),
+    ):
+        for call in ["GET /events", "GET /ledger", "POST /sessions", "POST /keys"]:
+            check(*call.split(), 504)
+
+        # Nothing listens for group 1.
+        if name == "haproxy":
+            wait_until(lambda: "'slow-1' has no server available" in log.read_text(), "the checks")
+        check("POST", "/keys?group=1", 503 if name == "haproxy" else 504)
 
 
 def test_a_shops_own_site_logs_a_call_that_no_node_has_answered(tmp_path):
