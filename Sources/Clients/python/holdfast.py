@@ -713,6 +713,8 @@ class LedgerEntry(TypedDict):
     event_id: str
     # The name of the key that took the payment or made the payout. None for a buyer's own purchase.
     seller: str | None
+    # That key's organization. Absent if it has none, and in CSV.
+    seller_organization: NotRequired[str]
 
 
 class PayoutState(TypedDict):

@@ -676,6 +676,8 @@ export interface LedgerEntry {
    * The name of the key that took the payment or made the payout. Null for a buyer's own purchase.
    */
   seller: string | null;
+  /** That key's organization. Absent if it has none, and in CSV. */
+  seller_organization?: string;
 }
 
 /** A payout after a report. */

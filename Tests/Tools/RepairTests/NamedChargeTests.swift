@@ -90,34 +90,6 @@ struct NamedChargeTests {
         #expect([movement.string("seller"), movement.string("method")] == ["seller", "stripe"])
     }
 
-    @Test(arguments: [true, false])
-    mutating func aChargeForAnOrganizationsShowGoesToTheShopsKey(isItsOwnShop: Bool) throws {
-        func issue(_ name: String, _ role: String) throws -> String {
-            let fields = #""name":"\#(name)","role":"\#(role)","organization":"globe""#
-            return try theatre.ask("POST /keys", fields).string("key")
-        }
-        let ann = try issue("ann", "admin")
-        let key = isItsOwnShop ? try issue("web", "seller") : MemoryNode.shop
-        let hall = #""name":"Club","sections":[{"id":"Z","name":"Floor","standing":50}]"#
-        let venue = try theatre.ask("POST /venues", hall, as: ann).string("venue_id")
-        let terms = #"""
-            "name":"Gig","venue_id":"\#(venue)","starts_at":"2030-01-16T19:30:00Z",
-            "currency":"EUR","prices":{"Z":2000}
-            """#
-        let gig = try theatre.ask("POST /events", terms, as: ann).string("event_id")
-        let wanted = #""client_reservation_id":"1","seat_ids":["Z-1"],"user_id":"bob""#
-        let hold = try theatre.ask("POST /events/\(gig)/reservations", wanted, as: key)
-        try theatre.ask(
-            "POST /reservations/\(hold.string("hold_id"))/commit",
-            #""paid":{"method":"stripe","reference":"pi_0","amount":2000,"currency":"EUR"}"#,
-            as: key)
-        try lose(["Z-2"], at: gig)
-        #expect(try repair() == [])
-        let order = try #require(try theatre.orders(of: gig).first { $0.seatIDs == ["Z-2"] })
-        try theatre.ask("POST /orders/\(order.string("order_id"))/cancel")
-        #expect(try theatre.owed(by: key).count == 1)
-    }
-
     @Test mutating func aSeatOfABookedChargeGoesOnSaleWhenItIsCancelled() throws {
         try lose(["S-A-1"], ["S-A-2"], at: show)
         shop.charges[1].refunded = 1

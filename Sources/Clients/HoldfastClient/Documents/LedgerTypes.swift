@@ -32,6 +32,8 @@ public struct LedgerEntry: Decodable, Hashable, Sendable {
     /// The name of the key that took the payment or made the payout. Nil for a buyer's own
     /// purchase.
     public let seller: String?
+    /// That key's organization. Absent if it has none, and in CSV.
+    public let sellerOrganization: String?
 
     private enum CodingKeys: String, CodingKey {
         case at, type, amount, currency, provider, method, reference, seller
@@ -39,6 +41,7 @@ public struct LedgerEntry: Decodable, Hashable, Sendable {
         case paymentID = "payment_id"
         case orderNumber = "order_number"
         case eventID = "event_id"
+        case sellerOrganization = "seller_organization"
     }
 }
 

@@ -18,6 +18,7 @@ extension NamedSchema {
         fields.always("order_number", entry?.order.text)
         fields.always("event_id", entry?.event)
         fields.nullable("seller", entry?.seller)
+        fields.optional("seller_organization", entry?.sellerOrganization)
     }
 
     static let ledgerEntries = ledgerEntry.page("LedgerEntryPage")

@@ -36,8 +36,8 @@ package struct LedgerEntry: Hashable, Sendable {
     package var refund: RefundID?
     package var order: OrderNumber
     package var event: EventID
-    /// The name of the API key that handled the money.
-    package var seller: String?
+    /// The name and organization of the API key that handled the money.
+    package var seller, sellerOrganization: String?
 }
 
 /// A page of the ledger, which is filled in short steps, because the sale shares their thread.
@@ -164,6 +164,7 @@ extension EventShard {
             // method, and a pay-later order's seller, but earlier rows must not change.
             let isEarly = serial <= capture && row.provider == PaymentRow.external
             let seller = isEarly && row.reservedUntil != nil ? nil : row.seller
+            let key = (movement.seller ?? seller).map { Owner($0) }
             let paidBy = isEarly ? "" : row.method
             var position = LedgerPosition(at: movement.at)
             position.entry = movement.entry
@@ -186,7 +187,7 @@ extension EventShard {
                 payment: row.id, refund: refund?.id,
                 order: OrderNumber(orders[order].row.id),
                 event: events[orders[order].row.eventIndex].row.content.event,
-                seller: (movement.seller ?? seller).map { Owner($0).name })
+                seller: key?.name, sellerOrganization: key?.organization)
         }
     }
 }

@@ -83,7 +83,7 @@ extension Comparison {
             feed.recent.contains(order.id),
             let seller = history.record.seller?.name, seller != RepairLock.keyName,
             let payment = books.payment(order.payment?.id ?? ""),
-            payment.seller == RepairLock.keyName, payment.method != .cash
+            payment.seller?.name == RepairLock.keyName, payment.method != .cash
         else { return }
         lines.append(
             Line(id: order.id, order: order, finding: .order(.bookedWithoutSeller(seller))))

@@ -17,10 +17,8 @@ extension Comparison {
     /// The key whose provider has this payment's money. Only the key that has reported a payout may
     /// later report its failure, so the repair reports in its name.
     func seller(of payment: ClusterBooks.Payment?) -> Seller? {
-        guard let payment, payment.isExternal, payment.method != .cash, let name = payment.seller,
-            let event = books.orders[payment.order]?.event
-        else { return nil }
-        return Seller(name: name, organization: books.log(of: event).first?.organization)
+        guard let payment, payment.isExternal, payment.method != .cash else { return nil }
+        return payment.seller
     }
 
     /// Reports late money and second charges again, but only if they can't book seats now. These

@@ -135,9 +135,7 @@ struct Change {
         stamp = Stamp(at: RecordedTime(change["at"]?.text), cursor: change["cursor"]?.text)
         movedTo = change.id("moved_to")
         changesVenue = change["venue_changed"] == .boolean(true)
-        seller = change.id("seller").map {
-            Seller(name: $0, organization: change.id("seller_organization"))
-        }
+        seller = Seller(namedIn: change)
         let isWon = change.decode("outcome", as: Dispute.Status.self) == .won
         wonPayment = isWon ? change.id("payment_id") : nil
         offer = change.value("wish").map {
@@ -173,6 +171,14 @@ struct Change {
 struct Seller: Hashable {
     let name: String
     let organization: String?
+}
+
+extension Seller {
+    /// - Parameter row: a change, or a movement in the ledger.
+    init?(namedIn row: JSONValue) {
+        guard let name = row.id("seller") else { return nil }
+        self.init(name: name, organization: row.id("seller_organization"))
+    }
 }
 
 /// A free seat is on sale to everybody, to nobody, or to the buyers of the named allotment.

@@ -15,8 +15,8 @@ struct ClusterBooks {
         let hasFailed: Bool
         let disputes: [Dispute]
         let method: PaymentMethod?
-        /// The name of the API key that took the money.
-        let seller: String?
+        /// The API key that took the money.
+        let seller: Seller?
         var refunds: [PaymentRefund] = []
     }
 
@@ -103,7 +103,7 @@ struct ClusterBooks {
                     isExternal: row.isExternal,
                     hasFailed: [.declined, .cancelled].contains(row.paymentStatus),
                     disputes: row.list("disputes").compactMap(Dispute.init), method: method,
-                    seller: movements.first?["seller"]?.text)
+                    seller: movements.first.flatMap(Seller.init(namedIn:)))
                 kind = .payment(payment)
             }
         }

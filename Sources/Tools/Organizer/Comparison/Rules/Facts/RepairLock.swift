@@ -15,7 +15,7 @@ struct RepairLock {
     /// The ids of all issued keys. Nil if the command's key may not list them.
     private var validKeys: Set<String>?
     /// The names and organizations of those keys.
-    private(set) var owners: Set<Seller>?
+    private(set) var owners: Set<Seller> = []
 
     var isHeld: Bool { !keys.isEmpty }
 
