@@ -12,8 +12,12 @@ struct OrganizationRepairTests {
     private var theatre: Theatre { shop.theatre }
 
     init() throws {
-        let theatre = try Theatre()
-        let admin = #""name":"ann","role":"admin","organization":"globe""#
+        shop = HostedShop(theatre: try Theatre())
+        gig = try Self.makeShow(of: "globe", in: shop.theatre)
+    }
+
+    private static func makeShow(of organization: String, in theatre: Theatre) throws -> String {
+        let admin = #""name":"ann","role":"admin","organization":"\#(organization)""#
         let ann = try theatre.ask("POST /keys", admin).string("key")
         let hall = #""name":"Club","sections":[{"id":"Z","name":"Floor","standing":50}]"#
         let venue = try theatre.ask("POST /venues", hall, as: ann).string("venue_id")
@@ -21,8 +25,7 @@ struct OrganizationRepairTests {
             "name":"Gig","venue_id":"\#(venue)","starts_at":"2030-01-16T19:30:00Z",
             "currency":"EUR","prices":{"Z":4000}
             """#
-        gig = try theatre.ask("POST /events", terms, as: ann).string("event_id")
-        shop = HostedShop(theatre: theatre)
+        return try theatre.ask("POST /events", terms, as: ann).string("event_id")
     }
 
     @discardableResult
@@ -32,7 +35,7 @@ struct OrganizationRepairTests {
 
     @discardableResult
     private func sell(_ seat: String, at show: String, as key: String) throws -> JSONValue {
-        let wanted = #""client_reservation_id":"1","seat_ids":["\#(seat)"],"user_id":"bob""#
+        let wanted = #""client_reservation_id":"\#(seat)","seat_ids":["\#(seat)"],"user_id":"bob""#
         let hold = try theatre.ask("POST /events/\(show)/reservations", wanted, as: key)
         return try theatre.ask(
             "POST /reservations/\(hold.string("hold_id"))/commit",
@@ -68,13 +71,27 @@ struct OrganizationRepairTests {
         #expect(try theatre.owed(by: try issueOwnKey("web").string("key")).count == 1)
     }
 
-    @Test(arguments: ["till", "seller"])
-    mutating func anOrganizersFirstChargeGoesToTheSharedShopUnlessItHasASeller(name: String) throws
-    {
-        let own = try issueOwnKey(name).string("key")
-        try sell("S-A-1", at: theatre.shows[0], as: MemoryNode.shop)
+    enum Doubt: CaseIterable {
+        case none, ownSeller, ownKey, secondSharedShop, noSaleForOrganizers
+    }
+
+    @Test(arguments: Doubt.allCases)
+    mutating func anOrganizersFirstChargeGoesToASharedShopOnlyWithoutDoubt(_ doubt: Doubt) throws {
+        func issue(_ name: String) throws -> String {
+            try theatre.ask("POST /keys", #""name":"\#(name)","role":"seller""#).string("key")
+        }
+        let other = try Self.makeShow(of: "rose", in: theatre)
+        var expected = try issue("seller")
+        switch doubt {
+        case .none: expected = MemoryNode.shop
+        case .ownSeller: expected = try issueOwnKey("seller").string("key")
+        case .ownKey: try issueOwnKey("web")
+        case .secondSharedShop: try sell("Z-3", at: other, as: try issue("till"))
+        case .noSaleForOrganizers: try sell("S-A-1", at: theatre.shows[0], as: MemoryNode.shop)
+        }
+        if doubt != .noSaleForOrganizers { try sell("Z-1", at: other, as: MemoryNode.shop) }
         try repairAndCancelASale()
-        #expect(try theatre.owed(by: name == "seller" ? own : MemoryNode.shop).count == 1)
+        #expect(try theatre.owed(by: expected).count == 1)
     }
 
     @Test(arguments: [true, false])

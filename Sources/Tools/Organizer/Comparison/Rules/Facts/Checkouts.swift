@@ -9,13 +9,12 @@ struct Checkout: Hashable {
 /// Finds a charge's seller and method, which no export shows, from the shop's other payments.
 ///
 /// The best evidence is a payment whose charge is in the export. The next best has a reference that
-/// begins alike, such as with `pi_`. The event's own payments count before its organization's. For
-/// an organization's first sale, the evidence is a shop that sells for other organizers too.
+/// begins alike, such as with `pi_`. The event's own payments count before its organization's.
 struct Checkouts {
     private enum Scope: Hashable {
         case event(String)
         case organization(String?)
-        /// All payments of keys without an organization.
+        /// What keys without an organization have taken for organizations' events.
         case sharedShops
     }
 
@@ -32,7 +31,8 @@ struct Checkouts {
             else { return }
             let kind = comparison.charges[reference] == nil ? Self.beginning(of: reference) : nil
             let checkout = Checkout(seller: key, method: way.description)
-            for scope in scopes(of: event) + (key.organization == nil ? [.sharedShops] : []) {
+            let isShared = key.organization == nil && organization(of: event) != nil
+            for scope in scopes(of: event) + (isShared ? [.sharedShops] : []) {
                 counts[scope, default: [:]][kind, default: [:]][checkout, default: 0] += 1
             }
         }
@@ -48,20 +48,31 @@ struct Checkouts {
     /// Without evidence, the key is the organization's `seller`, or else that of `new-cluster`, and
     /// Stripe's method is the example shop's.
     func checkout(of charge: Charge, in event: String) -> Checkout {
-        let own = Seller(name: "seller", organization: organization(of: event))
-        let hasOwn = own.organization != nil && books.lock.owners.contains(own)
         let kinds = [nil, Self.beginning(of: charge.reference)]
-        let evidence =
-            kinds.flatMap { kind in scopes(of: event).compactMap { counts[$0]?[kind] } }
-            // Another shop may use the same provider, so a similar reference doesn't beat that key.
-            + (hasOwn ? [nil] : kinds).compactMap { counts[.sharedShops]?[$0] }
-        let best = evidence.first?.max {
+        let evidence = kinds.flatMap { kind in scopes(of: event).compactMap { counts[$0]?[kind] } }
+        if let best = evidence.first.flatMap(Self.mostUsed) { return best }
+
+        var seller = Seller(name: "seller", organization: nil)
+        if let organization = organization(of: event) {
+            let ownKeys = books.lock.sellers.filter { $0.organization == organization }
+            let shared = kinds.compactMap { counts[.sharedShops]?[$0] }
+            // A wrong guess would show the refund to a stranger's shop, so it must be the only one.
+            if ownKeys.isEmpty, Set(shared.flatMap(\.keys).map(\.seller)).count == 1,
+                let only = shared.first.flatMap(Self.mostUsed)
+            {
+                return only
+            }
+            seller = ownKeys.first { $0.name == seller.name } ?? seller
+        }
+        let method = charge.reference.hasPrefix("pi_") ? "stripe" : "card"
+        return Checkout(seller: seller, method: method)
+    }
+
+    private static func mostUsed(_ counts: [Checkout: Int]) -> Checkout? {
+        counts.max {
             ($0.value, $0.key.seller.name, $0.key.seller.organization ?? "", $0.key.method)
                 < ($1.value, $1.key.seller.name, $1.key.seller.organization ?? "", $1.key.method)
-        }
-        let usual = hasOwn ? own : Seller(name: own.name, organization: nil)
-        let method = charge.reference.hasPrefix("pi_") ? "stripe" : "card"
-        return best?.key ?? Checkout(seller: usual, method: method)
+        }?.key
     }
 
     private func scopes(of event: String) -> [Scope] {

@@ -14,8 +14,8 @@ struct RepairLock {
     private(set) var keys: [String] = []
     /// The ids of all issued keys. Nil if the command's key may not list them.
     private var validKeys: Set<String>?
-    /// The names and organizations of those keys.
-    private(set) var owners: Set<Seller> = []
+    /// The names and organizations of those keys that have the role `seller`.
+    private(set) var sellers: [Seller] = []
 
     var isHeld: Bool { !keys.isEmpty }
 
@@ -31,8 +31,9 @@ extension RepairLock {
     /// - Parameter issued: the elements of `GET /keys`.
     init(_ issued: [JSONValue]) {
         validKeys = Set(issued.compactMap { $0["key_id"]?.text })
-        owners = Set(
-            issued.map { Seller(name: $0.id("name") ?? "", organization: $0.id("organization")) })
+        sellers = issued.filter { $0.id("role") == "seller" }.map {
+            Seller(name: $0.id("name") ?? "", organization: $0.id("organization"))
+        }
         keys = issued.filter { $0["repair"] == .boolean(true) }.compactMap { $0["key_id"]?.text }
     }
 }
