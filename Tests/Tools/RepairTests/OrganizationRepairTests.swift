@@ -43,7 +43,7 @@ struct OrganizationRepairTests {
             as: key)
     }
 
-    /// Loses a sale that only its charge shows, repairs it, and cancels it, so that a refund is due.
+    /// Loses a sale that only its charge shows, repairs it, and cancels it, so a refund is due.
     private mutating func repairAndCancelASale() throws {
         let kept = theatre.node.lastIndex
         shop.charge(try #require(try shop.checkOut(["Z-2"], at: gig)))
