@@ -11,6 +11,8 @@ from cluster import Cluster
 HELPERS = {file.stem for file in Path(__file__).parent.glob("**/support/*.py")}
 pytest.register_assert_rewrite(*HELPERS - set(sys.modules))
 
+pytest_plugins = ["scratch"]
+
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
 LONGEST_FIRST = [
