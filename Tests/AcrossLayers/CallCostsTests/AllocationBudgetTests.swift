@@ -63,7 +63,8 @@ private final class CountedSale {
         }
         let difference = try cheapest(Self.many) - cheapest(Self.few)
         let each = Double(difference) / Double(Self.many - Self.few)
-        return Int(each.rounded())
+        // Arrays that double within an iteration add up to a half, which mustn't round up.
+        return Int((each - 0.25).rounded())
     }
 
     func hold(_ count: Int) throws -> (allocations: Int, bodies: [JSONValue]) {
