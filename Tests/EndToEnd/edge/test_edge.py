@@ -7,6 +7,7 @@ import collections
 import concurrent.futures
 import contextlib
 import gzip
+import http.server
 import json
 import re
 import shutil
@@ -230,14 +231,15 @@ class Careless(socketserver.StreamRequestHandler):
 
 def check_orders(cluster, folder, port):
     """HAProxy would have clients of HTTP/2 repeat what a node may have done."""
+    # Unlike a plain TCP server, this one can bind a port that an earlier test has just left.
     servers = [
-        socketserver.ThreadingTCPServer(("127.0.0.1", port + 2 + number), Careless)
+        http.server.ThreadingHTTPServer(("127.0.0.1", port + 2 + number), Careless)
         for number in (1, 2, 3)]
     for server in servers:
-        server.daemon_threads = True
         threading.Thread(target=server.serve_forever, daemon=True).start()
     with contextlib.ExitStack() as stack:
         for server in servers:
+            stack.enter_context(server)
             stack.callback(server.shutdown)
         stack.enter_context(start_haproxy(cluster, port + 2, folder, port))
         for method, path in (("POST", "/cluster/transfer"), ("PATCH", "/events/evt_1")):
