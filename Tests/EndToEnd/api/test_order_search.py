@@ -57,8 +57,11 @@ def test_pages_of_several_events_go_from_the_newest_order_to_the_oldest(cluster)
     found, cursor = [], ""
     while cursor is not None:
         page = cluster.ask("GET", f"/orders/search?q=desk&limit=3{cursor and '&cursor=' + cursor}")
-        found, cursor = found + [order["order_id"] for order in page["data"]], page["next_cursor"]
-    assert found == orders[::-1]
+        found, cursor = found + page["data"], page["next_cursor"]
+    assert sorted(order["order_id"] for order in found) == sorted(orders)
+    # Orders of the same millisecond may come in any sequence.
+    times = [order["confirmed_at"] for order in found]
+    assert times == sorted(times, reverse=True)
 
 
 def test_totals_and_filters_follow_a_sale(cluster):
