@@ -23,6 +23,8 @@ struct ClockCheck {
     /// For each node, when it has heard each clock show the right time, its own included.
     private var hearings: [Hearing: (since: UInt64, until: UInt64)] = [:]
     private var hasLaggingClock = false
+    /// When a leader last appended a membership.
+    private var membersChangedAt: UInt64?
 
     private struct Hearing: Hashable {
         var listener: NodeID
@@ -58,6 +60,8 @@ struct ClockCheck {
         hasLaggingClock = true
         overlapNanoseconds = max(overlapNanoseconds, UInt64(delay.rawValue + 10_000) * 1_000_000)
     }
+
+    mutating func recordChangeOfMembers(at time: UInt64) { membersChangedAt = time }
 
     /// Records the clock that a node has learned from an input.
     @inline(__always) mutating func record(_ input: Input, at machine: NodeMachine, _ time: UInt64)
@@ -143,6 +147,12 @@ struct ClockCheck {
         }
         if voterSets().hasQuorum(hasLagged) { return nil }
         if !hearsRightMajority, voterSets().members.contains(where: hasLagged) { return nil }
+        // A leader compares clocks only at its ticks, so it may still follow the previous voters.
+        if let membersChangedAt, time <= membersChangedAt + Self.hearingNanoseconds,
+            lags.keys.contains(where: hasLagged)
+        {
+            return nil
+        }
         return "the log is \(lag) behind the true time"
     }
 
