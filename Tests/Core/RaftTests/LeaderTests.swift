@@ -188,6 +188,18 @@ struct LeaderTests {
         #expect(try bench.propose().appends(to: 3).map(\.previous) == [at(2, 5)])
     }
 
+    /// A follower with a full disk ignores the probe, and would reject a whole window behind it.
+    @Test func aRepeatedAcceptanceDoesNotEndProbing() throws {
+        var bench = try Bench { $0.appendBytesMax = 1 }
+        bench.lead()
+        bench.receive(.accepted(1, 1), from: 3)
+        for _ in 0..<5 { try bench.propose() }
+        let probe = bench.receive(.rejected(1, 2, hint: at(1, 1)), from: 3).appends(to: 3)
+        #expect(probe.map(\.previous) == [at(1, 1)])
+        #expect(bench.receive(.accepted(1, 1), from: 3) == [])
+        #expect(bench.receive(.accepted(1, 2), from: 3).appends(to: 3).count == 4)
+    }
+
     @Test func messagesAreCutAtTheByteLimitAndNeverInsideAnEntry() throws {
         var bench = try Bench { $0.appendBytesMax = 2 * (100 + Entry.overheadBytes) }
         bench.lead()

@@ -142,9 +142,11 @@ struct Progress: Sendable {
     }
 
     /// The member's log matches the leader's up to `index`. Late and repeated answers change
-    /// nothing.
+    /// nothing. They don't end probing either, because a member that ignores entries would then get
+    /// a whole window of appends for each such answer. The probe's own answer is always beyond
+    /// `matchIndex`.
     mutating func accept(_ index: LogIndex) {
-        guard index >= matchIndex else { return }
+        guard index > matchIndex else { return }
         matchIndex = index
         switch phase {
         case .probing, .probed:
