@@ -88,7 +88,11 @@ def test_the_client_merges_orders_and_changes_and_erases_everywhere(site, shows)
     start = next(site.client.changes("latest", 0))["next"]
     orders = [site.sell(shows[group][1], "Eve", seat)["order_id"]
               for seat, group in enumerate([1, 0, 1], 1)]
-    assert [one["order_id"] for one in site.client.read_all("/users/Eve/orders?limit=1")] == orders
+    merged = site.client.read_all("/users/Eve/orders?limit=1")
+    assert sorted(one["order_id"] for one in merged) == sorted(orders)
+    # Orders of the same millisecond may come in any sequence.
+    times = [one["payments"][0]["created_at"] for one in merged]
+    assert times == sorted(times)
     page = next(site.client.changes(start))
     assert {change["order"]["order_id"] for change in page["data"]} == set(orders)
     assert site.client.erase("Eve") == [0, 1]

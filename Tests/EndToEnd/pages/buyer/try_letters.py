@@ -79,12 +79,12 @@ def test_the_mail_writes_seats_money_and_times_as_the_web_ticket_does(browser, g
     zone = "Europe/Dublin"
     # Austria has its own word for January.
     start = "2031-01-01T18:30:00Z" if locale == "de-AT" else "2031-07-01T18:30:00Z"
+    venue = globe.ask("POST", "/venues", {"name": "Hall", "sections": hall, "time_zone": zone})
     with visit(browser, globe.cluster.url, locale=locale, timezone_id=zone) as page:
         for currency in CURRENCIES[locale].split():
-            event = globe.cluster.make_event(
-                currency, hall, {"*": 1}, currency=currency, starts_at=start)
-            venue = globe.ask("GET", f"/events/{event}")["venue_id"]
-            globe.ask("PATCH", f"/venues/{venue}", {"time_zone": zone})
+            event = globe.ask("POST", "/events", {
+                "name": currency, "venue_id": venue["venue_id"], "starts_at": start,
+                "currency": currency, "prices": {"*": 1}})["event_id"]
             order = globe.buy(event=event, seat_ids=list(amounts), amounts=amounts,
                               holder={"email": "a@example.org", "language": locale})
             (message,) = globe.news()
