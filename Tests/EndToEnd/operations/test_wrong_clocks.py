@@ -10,7 +10,7 @@ import time
 import pytest
 from cash_sales import HALL, buy, hold
 from cluster import Cluster, wait_until
-from commands import HOLDFAST, require, run
+from commands import HOLDFAST, faketime_library, run
 from holdfast import Problem
 from problems import health
 
@@ -30,10 +30,9 @@ def shop(tmp_path):
 def start_shifted(shop, number, text):
     """Only node 1's monotonic clock is shifted, too."""
     shift(shop, text, number)
-    library = run(require("faketime", "faketime"), "-m", "-f", "+0", "printenv", "LD_PRELOAD")
     plain = shop.environment
     shop.environment = plain | {
-        "LD_PRELOAD": library.strip(), "FAKETIME_NO_CACHE": "1",
+        "LD_PRELOAD": faketime_library(), "FAKETIME_NO_CACHE": "1",
         "FAKETIME_TIMESTAMP_FILE": str(shop.folder.parent / f"shift-{number}"),
         "FAKETIME_DONT_FAKE_MONOTONIC": "0" if number == 1 else "1"}
     shop.do("start", str(number))

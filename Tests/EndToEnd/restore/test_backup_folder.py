@@ -20,7 +20,7 @@ from backups import (
 from cash_sales import buy
 from cash_sales import shop as shop
 from cluster import wait_until
-from commands import HOLDFAST, PROGRAMS, attempt, require, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, require, run, running, with_clock
 from holdfast import Problem
 from metrics import metric
 from problems import await_problems
@@ -37,7 +37,7 @@ def follow(shop, folder):
 
 
 def days_ahead(days):
-    return [require("faketime", "faketime"), "-m", "-f", f"+{days}d"]
+    return with_clock(f"+{days}d")
 
 
 def test_a_clock_that_is_40_days_ahead_deletes_no_history(shop, folder):
@@ -97,8 +97,7 @@ def test_snapshots_that_find_no_room_are_a_problem(shop, folder):
     cramped = ["sh", "-c", 'trap "" XFSZ; ulimit -f 100; exec "$@"', "-"]
     with running(*cramped, *days_ahead(2), *follow(shop, folder)) as program:
         assert "snapshot" in await_problems(shop, "backup_stale")[0]["detail"]
-        [child] = Path(f"/proc/{program.pid}/task/{program.pid}/children").read_text().split()
-        assert ".part (deleted)" not in attempt("ls", "-l", f"/proc/{child}/fd").stdout
+        assert ".part (deleted)" not in attempt("ls", "-l", f"/proc/{program.pid}/fd").stdout
         buy(shop)
         await_backup(shop, folder)
     with following(shop, folder):

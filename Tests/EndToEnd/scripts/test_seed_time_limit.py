@@ -5,13 +5,13 @@ import subprocess
 from pathlib import Path
 
 from cluster import wait_until
-from commands import PROGRAMS, require, run, running
+from commands import PROGRAMS, run, running, with_clock
 
 CALM_SEED = [PROGRAMS / "holdfast-sim", "run", "--calm"]
 
 
 def test_a_seed_passes_however_much_time_goes_by():
-    fast_clock = [require("faketime", "faketime"), "-f", "+0 x100000"]
+    fast_clock = with_clock("+0 x100000")
     assert "1 seeds, 0 failed" in run(*fast_clock, *CALM_SEED, "--span", 5000)
 
 

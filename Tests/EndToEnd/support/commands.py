@@ -83,6 +83,20 @@ def require(program, package):
     return path
 
 
+def faketime_library():
+    """The `faketime` command fails if a killed process with its id has left a semaphore behind.
+    Its library doesn't, so tests preload that themselves."""
+    require("faketime", "faketime")
+    return str(next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")))
+
+
+def with_clock(setting):
+    """Returns the words before a command that change its clock, for example by "+40d"."""
+    variables = [f"LD_PRELOAD={faketime_library()}", f"FAKETIME={setting}"]
+    # The library calls setenv in its first process, after which Swift can't find its arguments.
+    return ["env", *variables, "bash", "-c", 'exec "$@"', "-"]
+
+
 def make_certificate(folder, subject="IP:127.0.0.1"):
     """Writes certificate.pem and key.pem. Returns a server's TLS context."""
     require("openssl", "openssl")

@@ -12,7 +12,16 @@ import holdfast
 from calls import in_days
 from client import OWN, Client
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
-from commands import HOLDFAST, attempt, make_certificate, require, run, running, trusting
+from commands import (
+    HOLDFAST,
+    attempt,
+    make_certificate,
+    require,
+    run,
+    running,
+    trusting,
+    with_clock,
+)
 from ports import free_port
 from receiver import Receiver
 
@@ -141,7 +150,7 @@ def issue(folder: Path, age: str = "+0", name: str = "tickets.example.org", key:
     require("nginx", "nginx")
     kind = [key] if key else ["ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"]
     run(
-        *(require("faketime", "faketime"), "-f", age, "openssl", "req", "-x509", "-nodes"),
+        *(*with_clock(age), "openssl", "req", "-x509", "-nodes"),
         *("-newkey", *kind, "-subj", f"/CN=own{age[1:]}", "-addext", f"subjectAltName=DNS:{name}"),
         *("-keyout", folder / "key.pem", "-out", folder / "certificate.pem"),
     )
