@@ -28,8 +28,11 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let v13 = FeatureLevel(rawValue: 13)
     package static let v14 = FeatureLevel(rawValue: 14)
     package static let v15 = FeatureLevel(rawValue: 15)
-    /// The level of this program. Releases have levels 3 and 8 to 14, whose rules never change.
-    package static let current = v15
+    package static let v16 = FeatureLevel(rawValue: 16)
+    /// The level of this program. Releases have levels 3 and 8 to 15, whose rules never change.
+    package static let current = v16
+    /// The lowest level at which this program writes entries. Lower levels are only replayed.
+    package static let oldestWritten = v15
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }

@@ -51,7 +51,7 @@ extension CommandSamples {
             },
         ]),
         CommandForms(
-            "unreleased", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
+            "d1aa91a", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
             { .correctOrder($0) }
         ).only(["of a payment": { $0.payment = id(5) }]),
         CommandForms("6a18edf", "hold", Release.hold, { .hold($0) }).only([

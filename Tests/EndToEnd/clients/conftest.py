@@ -19,7 +19,7 @@ from two_groups import TwoGroups
 from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
-RELEASE = "b56d5e1f"
+RELEASE = "d1aa91a1"
 ASYNCIO = pytest.param("asyncio", marks=pytest.mark.slow)
 
 

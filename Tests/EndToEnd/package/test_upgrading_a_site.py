@@ -15,7 +15,7 @@ from three_machines import INSTALL, PURCHASE_SECONDS_MAX, WRITE, Network, check,
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(4 * 3600)]
 
-RELEASE = "b56d5e1"
+RELEASE = "d1aa91a"
 RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Upgrade.md").read_text()
 NEW_PACKAGE, RESTART = re.findall(r"(?s)```sh\n(.*?)\n *```", RUNBOOK)[0].splitlines()
 # systemd gives each start of a service a new id.

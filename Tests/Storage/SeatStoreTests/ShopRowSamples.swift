@@ -64,7 +64,7 @@ extension RowSample {
                 "b56d5e1 refund", \.refunds, refund(1, payment: 1),
                 ["with payouts": { $0.payouts = payouts }])
             + others(
-                "unreleased payment", \.payments, payment(1, order: 1),
+                "d1aa91a payment", \.payments, payment(1, order: 1),
                 ["with an added reference": { $0.addedReference = "pi_1" }])
     }()
 }

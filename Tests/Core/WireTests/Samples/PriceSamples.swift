@@ -8,14 +8,14 @@ extension CommandSamples {
     ]
 
     static let namedPrices = [
-        CommandForms("unreleased", "createEvent", newEvent) { .createEvent($0) }
+        CommandForms("d1aa91a", "createEvent", newEvent) { .createEvent($0) }
             .only(["categories": { $0.priceCategories = categories }]),
-        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(4))) { .amendEvent($0) }
+        CommandForms("d1aa91a", "amendEvent", AmendEvent(event: id(4))) { .amendEvent($0) }
             .only([
                 "categories": { $0.priceCategories = categories },
                 "no categories": { $0.priceCategories = [] },
             ]),
-        CommandForms("unreleased", "hold", newHold) { .hold($0) }.only([
+        CommandForms("d1aa91a", "hold", newHold) { .hold($0) }.only([
             "lowest price": { $0.options = HoldOptions(pick: SeatPick(quantity: 2, priceMin: 300)) }
         ]),
     ].flatMap(\.self)

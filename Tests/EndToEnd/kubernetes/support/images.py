@@ -10,7 +10,7 @@ from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
 
 SUITE = Path(__file__).parents[1]
-RELEASE = "b56d5e1f"
+RELEASE = "d1aa91a1"
 NGINX = re.search(
     "image: nginx:(.*)", (ROOT / "cluster-configs/kubernetes/base/edge/edge.yaml").read_text()
 )[1]

@@ -3,7 +3,7 @@ import Primitives
 
 extension RowSample {
     static let priceHistories = [
-        RowSample("unreleased event, price history") {
+        RowSample("d1aa91a event, price history") {
             var terms = EventTerms(revision: Revision(3))
             let steps = PriceSteps(words: [1, 2 << 44 | 503])
             terms.priceHistory.append(.init(lastHold: 4, steps: steps), to: PriceHistory.ofEvent)
@@ -11,14 +11,14 @@ extension RowSample {
             $0.events = [event(1, seats: 5)]
             $0.events[0].terms = terms
         },
-        RowSample("unreleased event, price categories") {
+        RowSample("d1aa91a event, price categories") {
             $0.events = [event(1, seats: 5)]
             $0.events[0].content.priceCategories = [
                 PriceCategory(name: "Premium", price: 7_500, color: "#7a0a8c"),
                 PriceCategory(name: "Free", price: 0),
             ]
         },
-        RowSample("unreleased log entry, patch of prices") {
+        RowSample("d1aa91a log entry, patch of prices") {
             var row = EventLogRow(
                 eventNumber: 1, at: WallTime(5), owner: nil, action: .eventChanged)
             (row.number, row.command, row.isPatch, row.setsOnlyPrices) = (2, [0, 9, 0], true, true)
