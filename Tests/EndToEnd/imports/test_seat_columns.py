@@ -64,7 +64,7 @@ def test_a_column_gets_the_role_that_the_user_names(table, columns, expected):
     assert ids(table, columns) == expected
 
 
-# One table for each kind of change that Upgrade.md names.
+# Changelog.md advises users of 0.3.0 to ignore these kinds of columns.
 @pytest.mark.parametrize(("table", "column", "former"), [
     ("section_id,Row,Seat¶MAIN,A,1-2", "section_id", "A-{1..2}"),
     ("zone_code,Row,Seat¶11,A,1-2¶12,B,1-2", "zone_code", "A-{1..2} B-{1..2}"),
