@@ -54,8 +54,8 @@ sql("CREATE TABLE IF NOT EXISTS guests (id PRIMARY KEY, user_id)")
 # The job asks Stripe about these pages, and doesn't ask about these refunds.
 sql("CREATE TABLE IF NOT EXISTS pages (id PRIMARY KEY, order_id, payment_id, closes_at)")
 sql("CREATE TABLE IF NOT EXISTS pending_refunds (id PRIMARY KEY)")
-client = holdfast.Client(NODES, secret("shop-key"), strict=True)
-cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)
+client = holdfast.Client(NODES, secret("shop-key"))
+cashier = holdfast.Client(NODES, secret("seller-key"))
 stripe.api_key = secret("stripe-key")
 stripe.api_base = os.environ.get("SHOP_STRIPE_URL", stripe.api_base)
 if not (FOLDER / "cookie-secret").exists():
