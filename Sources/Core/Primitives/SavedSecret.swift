@@ -1,7 +1,7 @@
 /// A secret as somebody saved it, in a file or a field of the configuration. Editors and other
 /// systems add invisible characters and line endings, which don't belong to the secret. Version 0.1
 /// treats them as part of the secret, except for line feeds at the end of a file. So both readings
-/// are tried with peers and clients that may run that version.
+/// are tried for tokens and webhooks, whose senders may have either.
 package struct SavedSecret: Hashable, Sendable {
     /// The secret as version 0.1 reads it: the bytes without the line feeds at the end.
     package let bytes: [UInt8]

@@ -4,13 +4,13 @@ import Wire
 
 /// The format versions that must be compatible for a rolling upgrade between two builds.
 package enum FormatVersions {
-    /// Such as `4 to 5`.
+    /// Such as `11` or `11 to 12`.
     package static let peerProtocol = ProtocolVersionRange.supported.description
     /// The newest feature level.
     package static let commands = Int(FeatureLevel.current.rawValue)
     /// The format of the shards' files.
     package static let files = Int(FileFormat.present.number)
-    /// Such as `peer protocol 4 to 5, commands 3, files 8`.
+    /// Such as `peer protocol 11, commands 15, files 23`.
     package static let summary =
         "peer protocol \(peerProtocol), commands \(commands), files \(files)"
 

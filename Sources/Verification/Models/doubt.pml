@@ -7,8 +7,8 @@
 // of this file. In each state, it checks three properties from figure 3 of the Raft paper: election
 // safety, log matching and leader completeness.
 //
-// The model leaves out forced elections, changes of members, snapshots, older peers, tears that a
-// start doesn't detect, and damage to the stored term or doubt. It says nothing about liveness.
+// The model leaves out forced elections, changes of members, snapshots, tears that a start doesn't
+// detect, and damage to the stored term or doubt. It says nothing about liveness.
 // It has no timers, pre-votes or leader stickiness, because they only prevent steps that it allows.
 
 // ---- Settings ----

@@ -49,10 +49,11 @@ struct SupportTests {
         let heartbeat = Message.heartbeat(
             Heartbeat(term: Term(3), commit: LogIndex(9), round: ReadRound(5)))
         var encoded: [UInt8] = []
-        FrameEncoder(seed: FrameProperties.seed)
-            .encode(heartbeat, sentAt: WallTime(1 << 40), into: &encoded)
-        let body = Array(encoded[24...])
-        let made = FrameBytes.checked(kind: 1, clock: 40, body, FrameProperties.seed)
+        FrameEncoder.encode(heartbeat, sentAt: WallTime(1 << 40), into: &encoded)
+        var codes = FrameCodes(key: FrameProperties.key)
+        codes.writeCode(into: &encoded)
+        let body = Array(encoded[FrameHeader.bytes...])
+        let made = FrameBytes.authenticated(kind: 1, clock: 40, body, number: 0)
         #expect(made == encoded)
         #expect(FrameBytes.first(in: (encoded + [1, 2, 3])[...]) == encoded)
     }

@@ -57,11 +57,11 @@ private func status(
 @Test func statusNamesTheNodesProgramVersion() throws {
     var client = Client()
     client.configuration.program = ProgramVersion(
-        version: "1.2.3", commit: "abc", peerProtocol: "4 to 5", commands: 6, files: 10)
+        version: "1.2.3", commit: "abc", peerProtocol: "11 to 12", commands: 6, files: 10)
     let answer = try client.response("GET", "/cluster/status", to: status())
     #expect(
         answer.body.hasSuffix(
-            #","program":{"version":"1.2.3","commit":"abc","peer_protocol":"4 to 5","#
+            #","program":{"version":"1.2.3","commit":"abc","peer_protocol":"11 to 12","#
                 + #""commands":6,"files":10}}"#))
 }
 

@@ -10,12 +10,17 @@ import Wire
 @Suite struct DigestTests {
     private static func lie(_ cluster: inout NodeCluster, to id: NodeID, from peers: [NodeID]) {
         let index = cluster.core(id).appliedIndex
+        let times = RetentionTimes(
+            liveEventSeconds: 0, eventSeconds: 0, changeSeconds: 0, endedHoldSeconds: 0)
+        let gossip = Gossip(
+            state: StateDigest(index: index, digest: 666),
+            memberList: MemberList(
+                sentAt: MonotonicTime(nanoseconds: 1), index: .zero, members: []),
+            settings: SharedSettings(times: times, lacksTimes: false, digests: []),
+            log: LogReport(LogClaim(last: .zero, standing: LogClaim.Standing(term: .zero))))
         for peer in peers {
             cluster.handle(
-                .gossip(
-                    Gossip(state: StateDigest(index: index, digest: 666)), from: NodeInstance(peer),
-                    clock: cluster.wall(id)),
-                at: id)
+                .gossip(gossip, from: NodeInstance(peer), clock: cluster.wall(id)), at: id)
         }
     }
 

@@ -32,9 +32,9 @@ struct DoubtTests {
     @Test func nodeInDoubtMovesOnByOneTermAndClaimsItOnceItIsSynced() throws {
         var bench = try bench()
         #expect(bench.writes.map(\.hardState) == [HardState(term: Term(2), vote: nil)])
-        #expect(bench.raft.claim(canCampaign: true).standing?.term == Term(1))
+        #expect(bench.raft.claim(canCampaign: true).standing.term == Term(1))
         bench.sync()
-        #expect(bench.raft.claim(canCampaign: true).standing?.term == Term(2))
+        #expect(bench.raft.claim(canCampaign: true).standing.term == Term(2))
     }
 
     @Test func restartInDoubtCostsNoFurtherTerm() throws {

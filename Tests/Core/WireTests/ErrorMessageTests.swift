@@ -10,11 +10,11 @@ import Wire
             (.badMagic(0x6649), "it is not a frame, because it begins with 6649"),
             (.unsupportedVersion(9), "its version 9 is not supported"),
             (.unknownKind(7), "its kind 7 is unknown"),
-            (.unsupportedFlags(0x80), "its flags 80 are unknown"),
             (.bodyTooLong(bytes: 300_000), "its body of 300000 bytes is too long"),
             (
-                .checksumMismatch,
-                "its checksum is wrong; it was damaged in transit, or comes from another cluster"
+                .wrongCode,
+                "its authentication code is wrong; it was changed in transit, or arrived out of "
+                    + "order"
             ),
             (.clockOutOfRange, "its sender's clock is centuries off"),
             (.malformed(.trailingBytes(count: 2)), "2 bytes are left over"),
@@ -45,7 +45,6 @@ import Wire
 
     @Test(
         arguments: [
-            (.version, "it supports none of this node's protocol versions"),
             (.wrongCluster, "it belongs to another cluster"),
             (.unexpectedNode, "it expected another node"),
         ] as [(HandshakeRejection, String)])

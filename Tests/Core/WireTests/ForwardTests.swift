@@ -4,7 +4,6 @@ import Testing
 import Wire
 
 struct ForwardTests {
-    private let encoder = FrameEncoder(seed: FrameSamples.seed)
     private let chunkBytes = 64 * 1_024
 
     @Test(arguments: [0, 1, 65_000, 65_536, 70_000, 131_072, 1_000_000])
@@ -12,13 +11,13 @@ struct ForwardTests {
         var samples = FrameSamples(seed: 1)
         let request = samples.request(bodyBytes: bodyBytes)
         let response = samples.response(bodyBytes: bodyBytes)
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var stream: [UInt8] = []
         try sender.send(request, sentAt: FrameSamples.sentAt, into: &stream)
         try sender.send(response, sentAt: FrameSamples.sentAt, into: &stream)
         while !sender.isIdle { sender.sendNextChunk(sentAt: FrameSamples.sentAt, into: &stream) }
-        var reader = FrameReader(seed: FrameSamples.seed)
-        reader.feed(stream)
+        var reader = FrameReader(key: FrameSamples.key)
+        reader.feed(stream.authenticated)
         #expect(try reader.drain() == [.forwardRequest(request), .forwardResponse(response)])
     }
 
@@ -28,24 +27,24 @@ struct ForwardTests {
         let short = samples.request(bodyBytes: 10)
         let heartbeat = Message.heartbeat(
             Heartbeat(term: Term(1), commit: .zero, round: ReadRound(1)))
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var stream: [UInt8] = []
         try sender.send(long, sentAt: FrameSamples.sentAt, into: &stream)
         #expect(stream.isEmpty)
         sender.sendNextChunk(sentAt: FrameSamples.sentAt, into: &stream)
-        encoder.encode(heartbeat, sentAt: FrameSamples.sentAt, into: &stream)
+        FrameEncoder.encode(heartbeat, sentAt: FrameSamples.sentAt, into: &stream)
         sender.sendNextChunk(sentAt: FrameSamples.sentAt, into: &stream)
         try sender.send(short, sentAt: FrameSamples.sentAt, into: &stream)
         while !sender.isIdle { sender.sendNextChunk(sentAt: FrameSamples.sentAt, into: &stream) }
-        var reader = FrameReader(seed: FrameSamples.seed)
-        reader.feed(stream)
+        var reader = FrameReader(key: FrameSamples.key)
+        reader.feed(stream.authenticated)
         #expect(
             try reader.drain() == [.raft(heartbeat), .forwardRequest(short), .forwardRequest(long)])
     }
 
     @Test func aHeartbeatWaitsBehindOneChunkAtMost() throws {
         var samples = FrameSamples(seed: 3)
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var stream: [UInt8] = []
         try sender.send(
             samples.request(bodyBytes: 1_000_000), sentAt: FrameSamples.sentAt, into: &stream)
@@ -57,7 +56,7 @@ struct ForwardTests {
         var samples = FrameSamples(seed: 4)
         let mebibyte = 1_024 * 1_024
         let largest = samples.request(bodyBytes: 16 * mebibyte)
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var stream: [UInt8] = []
         try sender.send(largest, sentAt: FrameSamples.sentAt, into: &stream)
         #expect(throws: ForwardSendError.self) {
@@ -65,11 +64,13 @@ struct ForwardTests {
                 samples.request(bodyBytes: 17 * mebibyte), sentAt: FrameSamples.sentAt,
                 into: &stream)
         }
-        var reader = FrameReader(seed: FrameSamples.seed)
+        var reader = FrameReader(key: FrameSamples.key)
+        var codes = FrameCodes(key: FrameSamples.key)
         var frames: [PeerFrame] = []
         while !sender.isIdle {
             stream.removeAll(keepingCapacity: true)
             sender.sendNextChunk(sentAt: FrameSamples.sentAt, into: &stream)
+            codes.writeCode(into: &stream)
             reader.feed(stream)
             frames += try reader.drain()
         }
@@ -79,7 +80,7 @@ struct ForwardTests {
     @Test func longForwardsBeyondTheLimitAreRejectedAsBusy() throws {
         var samples = FrameSamples(seed: 5)
         let long = samples.request(bodyBytes: 16 * 1_024 * 1_024)
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var stream: [UInt8] = []
         try sender.send(long, sentAt: FrameSamples.sentAt, into: &stream)
         try sender.send(long, sentAt: FrameSamples.sentAt, into: &stream)
@@ -102,25 +103,21 @@ struct ForwardTests {
     @Test func aPayloadThatEndsInTheMiddleIsRejected() throws {
         var samples = FrameSamples(seed: 7)
         let request = samples.request(bodyBytes: 0)
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var frame: [UInt8] = []
         try sender.send(request, sentAt: FrameSamples.sentAt, into: &frame)
-        // A shorter frame with a correct checksum. The last header is cut in two.
-        let bodyBytes = frame.count - FrameSamples.headBytes - 4
+        // A shorter frame with a correct code. The last header is cut in two.
+        let bodyBytes = frame.count - FrameHeader.bytes - 4
         var bytes = Array(frame[..<(frame.count - 4)])
         bytes[4] = UInt8(bodyBytes)
-        var crc = CRC32C(seed: FrameSamples.seed.checksum)
-        crc.update(bytes[..<20])
-        crc.update(bytes[FrameSamples.headBytes...])
-        var writer = ByteWriter(appendingTo: bytes)
-        writer.patch(u32: crc.value, at: 20)
-        var reader = FrameReader(seed: FrameSamples.seed)
-        reader.feed(writer.bytes)
-        #expect(throws: FrameError.self) { try reader.next() }
+        var reader = FrameReader(key: FrameSamples.key)
+        reader.feed(bytes.authenticated)
+        let error = #expect(throws: FrameError.self) { try reader.next() }
+        #expect(error != .wrongCode)
     }
 
     private func chunks(of request: ForwardRequest) throws -> [[UInt8]] {
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         var unused: [UInt8] = []
         try sender.send(request, sentAt: FrameSamples.sentAt, into: &unused)
         var chunks: [[UInt8]] = []
@@ -133,8 +130,8 @@ struct ForwardTests {
     }
 
     private func expect(_ error: ForwardAssemblyError, from chunks: [[UInt8]]) {
-        var reader = FrameReader(seed: FrameSamples.seed)
-        reader.feed(chunks.flatMap { $0 })
+        var reader = FrameReader(key: FrameSamples.key)
+        reader.feed(chunks.flatMap { $0 }.authenticated)
         #expect(throws: FrameError.forward(error)) { try reader.drain() }
     }
 }

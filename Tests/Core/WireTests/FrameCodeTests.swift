@@ -4,13 +4,11 @@ import Wire
 
 /// A code proves to a frame's receiver who sent it, and which frame came before.
 struct FrameCodeTests {
-    private static let protection = FrameProtection.code(SipHash.Key([UInt8](0..<16)))
-
     /// A frame of each kind, with its code.
-    private func stream(_ protection: FrameProtection = protection) -> [[UInt8]] {
+    private func stream(key: SipHash.Key = FrameSamples.key) -> [[UInt8]] {
         var samples = FrameSamples(seed: 1)
-        var codes = FrameCodes(protection)
-        return samples.frames(protection).map {
+        var codes = FrameCodes(key: key)
+        return samples.frames().map {
             var bytes = $0.bytes
             codes.writeCode(into: &bytes)
             return bytes
@@ -19,7 +17,7 @@ struct FrameCodeTests {
 
     /// How many frames are accepted, and the error that stopped the reader.
     private func read(_ frames: [[UInt8]]) -> (count: Int, error: FrameError?) {
-        var reader = FrameReader(Self.protection)
+        var reader = FrameReader(key: FrameSamples.key)
         reader.feed(frames.flatMap { $0 })
         var count = 0
         do throws(FrameError) {
@@ -32,12 +30,12 @@ struct FrameCodeTests {
 
     @Test func framesArriveInTheOrderInWhichTheyWereSent() throws {
         var samples = FrameSamples(seed: 1)
-        let expected = samples.frames(Self.protection)
-        var codes = FrameCodes(Self.protection)
+        let expected = samples.frames()
+        var codes = FrameCodes(key: FrameSamples.key)
         // Many at once, as they leave a queue.
         var bytes = expected.flatMap(\.bytes)
         codes.writeCode(into: &bytes)
-        var reader = FrameReader(Self.protection)
+        var reader = FrameReader(key: FrameSamples.key)
         reader.feed(bytes)
         #expect(try reader.drain() == expected.map(\.frame))
     }
@@ -56,8 +54,8 @@ struct FrameCodeTests {
     }
 
     @Test func aFrameOfAnotherConnectionIsRejected() {
-        let other = FrameProtection.code(SipHash.Key([UInt8](1..<17)))
-        let (count, error) = read(stream(other))
+        let other = SipHash.Key([UInt8](1..<17))
+        let (count, error) = read(stream(key: other))
         #expect(count == 0 && error == .wrongCode)
     }
 

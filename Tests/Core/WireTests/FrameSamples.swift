@@ -9,11 +9,21 @@ struct FrameSamples {
 
     init(seed: UInt64) { random = PRNG(seed: seed) }
 
-    static let seed = FrameSeed(cluster: ClusterID(0xC1), group: .first)
-    /// The size of a head with a checksum.
-    static let headBytes = 24
+    static let key = SipHash.Key([UInt8](0..<16))
     static let sentAt = WallTime(1_790_000_000_123)
     static let messageKinds = 13
+    static let settings = SharedSettings(
+        times: RetentionTimes(
+            liveEventSeconds: 1, eventSeconds: 2, changeSeconds: 3, endedHoldSeconds: 4),
+        lacksTimes: true, digests: [5])
+    static let log = LogReport(
+        LogClaim(
+            last: LogPosition(term: Term(1), index: LogIndex(2)), isInDoubt: true,
+            standing: LogClaim.Standing(
+                term: Term(6), hasLed: true, doubt: LogClaim.Doubt(term: Term(5), waitedTicks: 9))),
+        forcedElections: [
+            ForcedElection(term: Term(4), lastKept: LogPosition(term: Term(3), index: LogIndex(5)))
+        ])
 
     mutating func bytes(upTo count: Int) -> [UInt8] {
         (0..<random.next(in: 0...count)).map { _ in UInt8(truncatingIfNeeded: random.next()) }
@@ -82,35 +92,30 @@ struct FrameSamples {
             body: [UInt8](repeating: UInt8(truncatingIfNeeded: random.next()), count: bodyBytes))
     }
 
-    private mutating func snapshotFrames(
-        _ encoder: FrameEncoder
-    ) -> [(bytes: [UInt8], frame: PeerFrame)] {
+    private mutating func snapshotFrames() -> [(bytes: [UInt8], frame: PeerFrame)] {
         let part = SnapshotPart.file(ShardID(3), snapshot: index(), offset: random.next(in: 0...99))
         let contents: [SnapshotPiece.Content] = [.bytes(bytes(upTo: 40)), .notReady, .gone]
         return [SnapshotPart.manifest, part].flatMap { part in
             var bytes: [UInt8] = []
-            encoder.encode(part, sentAt: Self.sentAt, into: &bytes)
+            FrameEncoder.encode(part, sentAt: Self.sentAt, into: &bytes)
             let request = (bytes: bytes, frame: PeerFrame.snapshotRequest(part))
             return [request]
                 + contents.map { content in
                     let piece = SnapshotPiece(part: part, content: content)
                     var bytes: [UInt8] = []
-                    encoder.encode(piece, sentAt: Self.sentAt, into: &bytes)
+                    FrameEncoder.encode(piece, sentAt: Self.sentAt, into: &bytes)
                     return (bytes: bytes, frame: PeerFrame.snapshotPiece(piece))
                 }
         }
     }
 
-    /// A frame of each kind and message, with what it must decode to.
-    mutating func frames(
-        _ protection: FrameProtection = .checksum(seed)
-    ) -> [(bytes: [UInt8], frame: PeerFrame)] {
-        let encoder = FrameEncoder(protection)
-        var sender = ForwardSender(encoder: encoder)
+    /// A frame of each kind and message, with what it must decode to. The codes are still empty.
+    mutating func frames() -> [(bytes: [UInt8], frame: PeerFrame)] {
+        var sender = ForwardSender()
         var samples = (0..<Self.messageKinds).map { number in
             let message = message(number)
             var bytes: [UInt8] = []
-            encoder.encode(message, sentAt: Self.sentAt, into: &bytes)
+            FrameEncoder.encode(message, sentAt: Self.sentAt, into: &bytes)
             return (bytes: bytes, frame: PeerFrame.raft(message))
         }
         let gossip = Gossip(
@@ -124,11 +129,13 @@ struct FrameSamples {
                         instance: NodeInstance(NodeID(2), Incarnation(random.next())),
                         echo: .init(
                             sentAt: MonotonicTime(nanoseconds: 9), age: Milliseconds(250))),
-                ]))
+                ]), memory: MemoryReport(headroom: .scarce, spareBytes: 7),
+            settings: Self.settings, log: Self.log,
+            keys: InstalledKeys(version: 3, fingerprints: [9, 8]))
         var bytes: [UInt8] = []
-        encoder.encode(gossip, sentAt: Self.sentAt, into: &bytes)
+        FrameEncoder.encode(gossip, sentAt: Self.sentAt, into: &bytes)
         samples.append((bytes, .gossip(gossip)))
-        samples += snapshotFrames(encoder)
+        samples += snapshotFrames()
         let request = request(bodyBytes: 30)
         bytes = []
         try? sender.send(request, sentAt: Self.sentAt, into: &bytes)
@@ -138,6 +145,15 @@ struct FrameSamples {
         try? sender.send(response, sentAt: Self.sentAt, into: &bytes)
         samples.append((bytes, .forwardResponse(response)))
         return samples
+    }
+}
+
+extension [UInt8] {
+    /// These frames with their codes, as the first frames of a connection.
+    var authenticated: [UInt8] {
+        var (bytes, codes) = (self, FrameCodes(key: FrameSamples.key))
+        codes.writeCode(into: &bytes)
+        return bytes
     }
 }
 

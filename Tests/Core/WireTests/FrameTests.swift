@@ -8,9 +8,9 @@ struct FrameTests {
     func everyFrameRoundTripsWhereverTheStreamIsCut(seed: UInt64) throws {
         var samples = FrameSamples(seed: seed)
         let frames = samples.frames()
-        let stream = frames.flatMap(\.bytes)
+        let stream = frames.flatMap(\.bytes).authenticated
         var random = PRNG(seed: seed)
-        var reader = FrameReader(seed: FrameSamples.seed)
+        var reader = FrameReader(key: FrameSamples.key)
         var decoded: [PeerFrame] = []
         var position = 0
         while position < stream.count {
@@ -25,8 +25,8 @@ struct FrameTests {
     @Test func everyFrameIsAClockSample() throws {
         var samples = FrameSamples(seed: 1)
         for sample in samples.frames() {
-            var reader = FrameReader(seed: FrameSamples.seed)
-            reader.feed(sample.bytes)
+            var reader = FrameReader(key: FrameSamples.key)
+            reader.feed(sample.bytes.authenticated)
             #expect(try reader.next()?.sentAt == FrameSamples.sentAt)
         }
     }
@@ -35,8 +35,8 @@ struct FrameTests {
         var samples = FrameSamples(seed: 2)
         for sample in samples.frames() {
             for length in 0..<sample.bytes.count {
-                var reader = FrameReader(seed: FrameSamples.seed)
-                reader.feed(Array(sample.bytes[..<length]))
+                var reader = FrameReader(key: FrameSamples.key)
+                reader.feed(Array(sample.bytes.authenticated[..<length]))
                 #expect(try reader.next() == nil)
             }
         }
@@ -47,9 +47,9 @@ struct FrameTests {
         var samples = FrameSamples(seed: 3)
         for sample in samples.frames() {
             for bit in 0..<sample.bytes.count * 8 {
-                var bytes = sample.bytes
+                var bytes = sample.bytes.authenticated
                 bytes[bit / 8] ^= 1 << UInt8(bit % 8)
-                var reader = FrameReader(seed: FrameSamples.seed)
+                var reader = FrameReader(key: FrameSamples.key)
                 reader.feed(bytes)
                 let frames = try? reader.drain()
                 #expect(frames == nil || frames == [], "bit \(bit) of \(sample.frame)")
@@ -58,18 +58,18 @@ struct FrameTests {
     }
 
     @Test(arguments: 0..<200)
-    func noBytesWithACorrectChecksumMakeTheDecoderTrap(seed: UInt64) {
+    func noBytesWithACorrectCodeMakeTheDecoderTrap(seed: UInt64) {
         var random = PRNG(seed: seed)
         var samples = FrameSamples(seed: seed)
         let frames = samples.frames()
         var bytes = frames[random.next(in: 0...frames.count - 1)].bytes
-        let header = FrameSamples.headBytes
+        let header = FrameHeader.bytes
         for _ in 0..<random.next(in: 1...4) where bytes.count > header {
             let victim = random.next(in: header...bytes.count - 1)
             bytes[victim] = random.next(in: 0...1) == 0 ? 0xFF : UInt8(random.next(in: 0...255))
         }
-        recomputeChecksum(&bytes)
-        var reader = FrameReader(seed: FrameSamples.seed)
+        bytes = bytes.authenticated
+        var reader = FrameReader(key: FrameSamples.key)
         reader.feed(bytes)
         let outcome = Result { () throws(FrameError) in try reader.drain() }
         switch outcome {
@@ -79,36 +79,21 @@ struct FrameTests {
         }
     }
 
-    @Test func aFrameOfAnotherClusterOrGroupNeverPasses() {
-        var samples = FrameSamples(seed: 4)
-        let others = [
-            FrameSeed(cluster: ClusterID(0xC2), group: .first),
-            FrameSeed(cluster: ClusterID(0xC1), group: GroupID(1)),
-        ]
-        for sample in samples.frames() {
-            for other in others {
-                var reader = FrameReader(seed: other)
-                reader.feed(sample.bytes)
-                #expect(throws: FrameError.checksumMismatch) { try reader.next() }
-            }
-        }
-    }
-
-    @Test func headersOfOtherProtocolsVersionsKindsAndFlagsAreNamedErrors() {
+    @Test func headersOfOtherProtocolsVersionsAndKindsAreNamedErrors() {
         expectHeaderError(.badMagic(0x6649)) { $0[0] = 0x49 }
+        expectHeaderError(.unsupportedVersion(4)) { $0[2] = 4 }
         expectHeaderError(.unsupportedVersion(9)) { $0[2] = 9 }
         expectHeaderError(.unknownKind(9)) { $0[3] = 9 }
         expectHeaderError(.bodyTooLong(bytes: 262_145)) {
             $0.replaceSubrange(4..<8, with: [1, 0, 4, 0])
         }
         expectHeaderError(.clockOutOfRange) { $0[15] = 0x80 }
-        expectHeaderError(.unsupportedFlags(1)) { $0[16] = 1 }
     }
 
     @Test func anErrorIsThrownAgainByEveryLaterCall() {
         var samples = FrameSamples(seed: 5)
         let frames = samples.frames()
-        var reader = FrameReader(seed: FrameSamples.seed)
+        var reader = FrameReader(key: FrameSamples.key)
         var bad = frames[0].bytes
         bad[0] ^= 1
         reader.feed(bad)
@@ -128,23 +113,23 @@ struct FrameTests {
         let message = Message.appendRequest(
             AppendRequest(term: Term(3), previous: .zero, entries: entries, commit: .zero))
         var bytes: [UInt8] = []
-        FrameEncoder(seed: FrameSamples.seed).encode(
+        FrameEncoder.encode(
             message, sentAt: FrameSamples.sentAt, into: &bytes)
-        var reader = FrameReader(seed: FrameSamples.seed)
-        bytes.withUnsafeBytes { reader.feed($0) }
+        var reader = FrameReader(key: FrameSamples.key)
+        bytes.authenticated.withUnsafeBytes { reader.feed($0) }
         #expect(try reader.drain() == [.raft(message)])
     }
 
     @Test func termsAndIndexesNearOverflowAreRejected() {
         for offset in [1, 9, 17, 25] {
             var bytes: [UInt8] = []
-            FrameEncoder(seed: FrameSamples.seed).encode(
+            FrameEncoder.encode(
                 .appendRequest(
                     AppendRequest(term: Term(1), previous: .zero, entries: [], commit: .zero)),
                 sentAt: FrameSamples.sentAt, into: &bytes)
-            bytes[FrameSamples.headBytes + offset + 7] = 0xFF
-            recomputeChecksum(&bytes)
-            var reader = FrameReader(seed: FrameSamples.seed)
+            bytes[FrameHeader.bytes + offset + 7] = 0xFF
+            bytes = bytes.authenticated
+            var reader = FrameReader(key: FrameSamples.key)
             reader.feed(bytes)
             #expect(throws: FrameError.invalidField(.raft)) { try reader.next() }
         }
@@ -153,13 +138,12 @@ struct FrameTests {
     @Test func aGrownBufferIsReusedForTheNextFrames() {
         var samples = FrameSamples(seed: 7)
         let messages = (0..<FrameSamples.messageKinds).map { samples.message($0) }
-        let encoder = FrameEncoder(seed: FrameSamples.seed)
         var buffer: [UInt8] = []
         var addresses: Set<UInt> = []
         for round in 0..<20 {
             buffer.removeAll(keepingCapacity: true)
             for message in messages {
-                encoder.encode(message, sentAt: FrameSamples.sentAt, into: &buffer)
+                FrameEncoder.encode(message, sentAt: FrameSamples.sentAt, into: &buffer)
             }
             let address = buffer.withUnsafeBytes { UInt(bitPattern: $0.baseAddress) }
             if round > 0 { addresses.insert(address) }
@@ -171,17 +155,8 @@ struct FrameTests {
         var samples = FrameSamples(seed: 6)
         var bytes = samples.frames()[0].bytes
         change(&bytes)
-        var reader = FrameReader(seed: FrameSamples.seed)
+        var reader = FrameReader(key: FrameSamples.key)
         reader.feed(bytes)
         #expect(throws: error) { try reader.next() }
-    }
-
-    private func recomputeChecksum(_ bytes: inout [UInt8]) {
-        var crc = CRC32C(seed: FrameSamples.seed.checksum)
-        crc.update(bytes[..<20])
-        crc.update(bytes[FrameSamples.headBytes...])
-        var writer = ByteWriter(appendingTo: bytes)
-        writer.patch(u32: crc.value, at: 20)
-        bytes = writer.bytes
     }
 }

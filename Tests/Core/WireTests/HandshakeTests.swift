@@ -80,7 +80,7 @@ struct HandshakeTests {
         #expect(accepted.peer == Self.first.node)
         #expect(accepted.peerIncarnation == Self.first.incarnation)
         #expect(initiated.version == accepted.version)
-        #expect(initiated.protection == accepted.protection)
+        #expect(initiated.frameKey == accepted.frameKey)
         #expect(!proof.isEmpty && nothing.isEmpty)
     }
 
@@ -129,22 +129,17 @@ struct HandshakeTests {
                 let outcome = run(secret: one, acceptorSecret: other)
                 #expect(outcome.acceptor?.session != nil)
                 #expect(
-                    outcome.acceptor?.session?.protection == outcome.initiator?.session?.protection)
+                    outcome.acceptor?.session?.frameKey == outcome.initiator?.session?.frameKey)
             }
         }
         #expect(run(secret: steps[0], acceptorSecret: steps[2]).initiator?.error == .wrongSecret)
     }
 
-    /// This holds from protocol 5 on. Before that, every byte but trailing line feeds counts.
     @Test func aSecretIsTheSameHoweverItWasSaved() {
         let saved = ClusterSecret(
             SavedSecret(file: Array("\u{FEFF}a secret of the cluster \r\n".utf8)))
         #expect(run(secret: saved).acceptor?.session != nil)
         #expect(run(acceptorSecret: saved).acceptor?.session != nil)
-        let former = ProtocolVersionRange(oldest: 4, newest: 4)
-        #expect(run(secret: saved, versions: former).initiator?.error == .wrongSecret)
-        #expect(
-            run(secret: saved, acceptorSecret: saved, versions: former).acceptor?.session != nil)
     }
 
     @Test func anInitiatorWithoutTheSecretIsRejectedByTheAcceptor() {
@@ -272,27 +267,37 @@ struct HandshakeTests {
     }
 
     @Test func theNewestCommonVersionIsChosen() {
-        let older = ProtocolVersionRange(oldest: 4, newest: 4)
-        let released = ProtocolVersionRange(oldest: 4, newest: 5)
+        // Version 0.7.0 offers these.
+        let released = ProtocolVersionRange(oldest: 4, newest: 11)
+        let newer = ProtocolVersionRange(oldest: 11, newest: 12)
         for (versions, others, agreed) in [
-            (older, ProtocolVersionRange.supported, 4), (.supported, older, 4),
-            (released, .supported, 5), (.supported, released, 5), (.supported, .supported, 11),
-            (ProtocolVersionRange(oldest: 4, newest: 10), .supported, 10),
-            (ProtocolVersionRange(oldest: 4, newest: 9), .supported, 9),
-            (ProtocolVersionRange(oldest: 4, newest: 8), .supported, 8),
-            (ProtocolVersionRange(oldest: 4, newest: 7), .supported, 7),
-            (ProtocolVersionRange(oldest: 4, newest: 6), .supported, 6),
+            (released, ProtocolVersionRange.supported, 11), (.supported, released, 11),
+            (newer, .supported, 11), (.supported, newer, 11), (newer, newer, 12),
         ] {
             let outcome = run(versions: versions, acceptorVersions: others)
             let (initiated, accepted) = (outcome.initiator?.session, outcome.acceptor?.session)
             #expect(initiated?.version == UInt8(agreed) && accepted?.version == UInt8(agreed))
-            #expect(initiated?.protection == accepted?.protection)
+            #expect(initiated?.frameKey == accepted?.frameKey)
         }
+    }
+
+    /// Either node may dial. In both cases, this node's log must tell the operator what to do.
+    @Test(arguments: 4...10 as ClosedRange<UInt8>)
+    func aPeerBeforeProtocol11IsRefusedWithTheWayOut(newest: UInt8) throws {
+        let older = ProtocolVersionRange(oldest: 4, newest: newest)
+        let accepting = try #require(run(versions: older).acceptor?.error)
+        let dialling = try #require(run(acceptorVersions: older).initiator?.error)
+        #expect(accepting == .unsupportedVersions(older))
+        #expect(dialling == .rejected(.version))
+        let wayOut =
+            "stop all nodes, install this version, and start them again, or upgrade all nodes to "
+            + "0.7.0 first"
+        #expect("\(accepting)".hasSuffix(wayOut) && "\(dialling)".hasSuffix(wayOut))
     }
 
     @Test func eachConnectionHasAKeyOfItsOwn() {
         let sessions = [run(), run(nonce: 12), run(acceptorNonce: 23)].map(\.acceptor?.session)
-        #expect(Set(sessions.map { $0?.protection }).count == 3)
+        #expect(Set(sessions.map { $0?.frameKey }).count == 3)
     }
 
     @Test func versionsWithoutOverlapAreRejected() {
@@ -304,6 +309,9 @@ struct HandshakeTests {
         let offered = ProtocolVersionRange(oldest: 98, newest: 99)
         #expect(outcome.acceptor?.error == .unsupportedVersions(offered))
         #expect(outcome.initiator?.error == .rejected(.version))
+        #expect(
+            HandshakeError.unsupportedVersions(offered).description
+                == "speaks only peer protocol 98 to 99, which is too new; upgrade this node")
     }
 
     @Test func aReflectedHelloOrProofIsRejected() {

@@ -4,7 +4,7 @@ import Testing
 @testable import Wire
 
 /// Later versions must read these bytes.
-@Test func healthReportsOfProtocolSevenAreUnchanged() throws {
+@Test func healthReportsAreUnchanged() throws {
     let incident = Incident(code: "c", organization: nil, detail: "d", since: WallTime(9))
     let report = HealthReport(
         from: .init(program: "p", organization: "o", name: "n"), age: Milliseconds(7), [incident])

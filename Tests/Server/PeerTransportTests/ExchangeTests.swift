@@ -36,17 +36,6 @@ struct ExchangeTests {
         }
     }
 
-    @Test func nodesOfTwoVersionsReachEachOther() throws {
-        let nodes = try connectedNodes(3, first: .checksummed)
-        #expect(nodes.map { Set($0.sessions.map(\.version)) } == [[4], [4, 11], [4, 11]])
-        #expect(nodes[0].send(append(1, bytes: 9_000), to: two) == .queued)
-        #expect(nodes[1].send(append(2, bytes: 9_000), to: one) == .queued)
-        #expect(nodes[1].send(append(3, bytes: 9_000), to: three) == .queued)
-        iterate(nodes) { nodes.allSatisfy { !$0.received.isEmpty } }
-        let expected = [2, 1, 3].map { [append($0, bytes: 9_000).label] }
-        #expect(nodes.map(\.frames) == expected)
-    }
-
     @Test func bothEndsLearnThePeersIncarnation() throws {
         let nodes = try connectedNodes(2)
         #expect(nodes[0].sessions.map(\.peerIncarnation) == [Incarnation(9), Incarnation(9)])

@@ -39,7 +39,14 @@ func response(_ id: UInt64, bytes: Int) -> PeerFrame {
 }
 
 func digest(_ index: UInt64) -> PeerFrame {
-    .gossip(Gossip(state: StateDigest(index: LogIndex(index), digest: 42)))
+    let times = RetentionTimes(
+        liveEventSeconds: 1, eventSeconds: 2, changeSeconds: 3, endedHoldSeconds: 4)
+    return .gossip(
+        Gossip(
+            state: StateDigest(index: LogIndex(index), digest: 42),
+            memberList: MemberList(sentAt: .zero, index: .zero, members: []),
+            settings: SharedSettings(times: times, lacksTimes: false, digests: []),
+            log: LogReport(LogClaim(last: .zero, standing: LogClaim.Standing(term: Term(1))))))
 }
 
 /// One message of each kind that must not wait behind bulk data.

@@ -71,6 +71,19 @@ struct HandshakeTests {
         #expect(nodes[1].events.first == .peerRejected(.handshake(.unexpectedNode(two))))
     }
 
+    @Test func aPeerWithAnOlderProtocolIsRefusedAndReported() throws {
+        let node = try TestNode()
+        try node.start(identity(2), at: listener())
+        let raw = try RawPeer(to: node)
+        let older = ProtocolVersionRange(oldest: 4, newest: 10)
+        let (_, hello) = Handshake.initiate(
+            from: identity(1), origin: .test, to: two, secret: .test, nonce: HandshakeNonce(1),
+            versions: older)
+        try raw.send(hello)
+        raw.awaitEnd(turning: node)
+        #expect(node.events == [.peerRejected(.handshake(.unsupportedVersions(older)))])
+    }
+
     @Test func aReplayedHandshakeIsRefused() throws {
         let recorded = try recordedConversation(with: .test)
         let node = try TestNode()
@@ -99,13 +112,12 @@ struct HandshakeTests {
         try node.start(identity(2), at: listener())
         let raw = try RawPeer(to: node)
         var (handshake, hello) = Handshake.initiate(
-            from: identity(1), origin: .test, to: two, secret: .test, nonce: HandshakeNonce(1),
-            versions: .checksummed)
+            from: identity(1), origin: .test, to: two, secret: .test, nonce: HandshakeNonce(1))
         try raw.send(hello)
         while handshake.bytesWanted > 0 {
             let bytes = try raw.receive(handshake.bytesWanted, turning: node)
-            if case .established(_, let proof) = handshake.advanceHandshake(bytes) {
-                try raw.send(proof + encoded([heartbeat(1), heartbeat(2)]))
+            if case .established(let session, let proof) = handshake.advanceHandshake(bytes) {
+                try raw.send(proof + encoded([heartbeat(1), heartbeat(2)], key: session.frameKey))
             }
         }
         iterate([node]) { node.received.count == 2 }
@@ -166,7 +178,7 @@ struct HandshakeTests {
         let peer = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
         #expect(node.counters.peersRejected == 9)
         for raw in crowd[..<9] { raw.awaitEnd(turning: node) }
-        try peer.send(encoded([heartbeat(1)]))
+        try peer.send(frames: [heartbeat(1)])
         iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 

@@ -12,12 +12,11 @@ private final class ProxiedPair {
     let proxies: [HangingProxy]
     private let clock: ManualClock
 
-    /// - Parameter versions: the protocol versions of node 2.
-    init(versions: ProtocolVersionRange = .supported) throws {
+    init() throws {
         clock = ManualClock()
         nodes = [try TestNode(clock), try TestNode(clock)]
         try nodes[0].start(identity(1), limits: PeerLimits(), at: listener())
-        try nodes[1].start(identity(2), limits: PeerLimits(), versions: versions, at: listener())
+        try nodes[1].start(identity(2), limits: PeerLimits(), at: listener())
         proxies = try nodes.map { try HangingProxy(to: #require($0.mesh).address) }
         nodes[0].mesh?.setPeers([PeerEndpoint(node: two, addresses: [proxies[1].address])])
         nodes[1].mesh?.setPeers([PeerEndpoint(node: one, addresses: [proxies[0].address])])
@@ -47,8 +46,6 @@ private final class ProxiedPair {
 
 /// A proxy acknowledges bytes that it never delivers, so the kernel sees nothing wrong.
 struct HangingLinkTests {
-    private static let protocol5 = ProtocolVersionRange(oldest: 4, newest: 5)
-
     @Test(arguments: [HangingProxy.Flow.discarded, .unread], [[1], [0, 1]])
     func aHangingLinkIsDialledAgain(_ flow: HangingProxy.Flow, hanging: [Int]) throws {
         let pair = try ProxiedPair()
@@ -80,32 +77,8 @@ struct HangingLinkTests {
         #expect(pair.connectionCounts == [1, 2])
     }
 
-    @Test(arguments: [ProtocolVersionRange.checksummed, protocol5])
-    func aLinkToAnOlderPeerIsDialledAgainWhenThePeerFallsSilent(
-        _ versions: ProtocolVersionRange
-    ) throws {
-        let pair = try ProxiedPair(versions: versions)
-        try pair.pass(seconds: 1)
-        for proxy in pair.proxies { proxy.hang(toAcceptor: .discarded, toDialler: .discarded) }
-        try pair.pass(seconds: 6)
-        #expect(try pair.hearEachOther())
-        try pair.pass(seconds: 20)
-        #expect(pair.connectionCounts == [2, 2])
-    }
-
-    @Test func anOlderPeerIsMadeToDialAgainIfItCanStillBeReached() throws {
-        let pair = try ProxiedPair(versions: Self.protocol5)
-        try pair.pass(seconds: 1)
-        pair.proxies[0].hang(toAcceptor: .discarded, toDialler: .forwarded)
-        try pair.pass(seconds: 6)
-        #expect(try pair.hearEachOther())
-        try pair.pass(seconds: 20)
-        #expect(pair.connectionCounts == [2, 2])
-    }
-
-    @Test(arguments: [ProtocolVersionRange.checksummed, protocol5, .supported])
-    func aHealthyLinkIsKept(_ versions: ProtocolVersionRange) throws {
-        let pair = try ProxiedPair(versions: versions)
+    @Test func aHealthyLinkIsKept() throws {
+        let pair = try ProxiedPair()
         try pair.pass(seconds: 20)
         try pair.pass(seconds: 4, running: [0])
         try pair.pass(seconds: 20)

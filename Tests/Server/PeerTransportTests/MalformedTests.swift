@@ -31,7 +31,7 @@ struct MalformedTests {
     @Test func garbageEndsTheConnectionWithItsReasonAndIsCounted() throws {
         let node = try node()
         let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-        try raw.send(encoded([heartbeat(1)]) + [UInt8](repeating: 0xFF, count: 100))
+        try raw.send(raw.authenticated([heartbeat(1)]) + [UInt8](repeating: 0xFF, count: 100))
         raw.awaitEnd(turning: node)
         #expect(node.frames == [heartbeat(1).label])
         #expect(loss(node) == .malformed(.badMagic(0xFFFF)))
@@ -39,30 +39,11 @@ struct MalformedTests {
         #expect(node.counters.connectionsLost == 1)
     }
 
-    @Test func aFrameOfAnotherClusterIsMalformed() throws {
-        let node = try node()
-        let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-        let seed = FrameSeed(cluster: ClusterID(0xC2), group: .first)
-        var bytes: [UInt8] = []
-        FrameEncoder(seed: seed).encode(
-            Gossip(state: StateDigest(index: .zero, digest: 1)), sentAt: .zero, into: &bytes)
-        try raw.send(bytes)
-        raw.awaitEnd(turning: node)
-        #expect(loss(node) == .malformed(.checksumMismatch))
-    }
-
     /// An attacker who takes over the connection after the handshake doesn't have its key.
     @Test func aFrameWithAnotherConnectionsCodeIsMalformed() throws {
         let node = try node()
-        let raw = try RawPeer(
-            authenticatedAs: identity(1), to: node, at: two, versions: .supported)
-        let protection = FrameProtection.code(SipHash.Key([UInt8](0..<16)))
-        var codes = FrameCodes(protection)
-        var bytes: [UInt8] = []
-        FrameEncoder(protection).encode(
-            Gossip(state: StateDigest(index: .zero, digest: 1)), sentAt: .zero, into: &bytes)
-        codes.writeCode(into: &bytes)
-        try raw.send(bytes)
+        let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
+        try raw.send(encoded([digest(1)], key: SipHash.Key([UInt8](0..<16))))
         raw.awaitEnd(turning: node)
         #expect(loss(node) == .malformed(.wrongCode))
         #expect(node.received.isEmpty)
@@ -72,12 +53,11 @@ struct MalformedTests {
         let node = try node()
         let frames = [heartbeat(1), append(1, bytes: 40), digest(3)]
         let ends = try (1...3).map { try encoded(Array(frames[..<$0])).count }
-        let bytes = try encoded(frames)
-        for cut in stride(from: 0, through: bytes.count, by: 5) {
+        for cut in stride(from: 0, through: ends[2], by: 5) {
             node.received = []
             node.events = []
             let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-            try raw.send(Array(bytes[..<cut]))
+            try raw.send(Array(raw.authenticated(frames)[..<cut]))
             try raw.socket.shutdownSending()
             raw.awaitEnd(turning: node)
             #expect(node.frames == frames[..<ends.count { $0 <= cut }].map(\.label))
@@ -93,7 +73,7 @@ struct MalformedTests {
         for offset in bytes.indices {
             node.received = []
             let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-            var flipped = bytes
+            var flipped = try raw.authenticated(frames)
             flipped[offset] ^= 1 << UInt8(offset % 8)
             try raw.send(flipped)
             // A flipped length may make the node wait for more bytes, until the stream ends.
@@ -110,7 +90,7 @@ struct MalformedTests {
         var random = PRNG(seed: 11)
         for _ in 0..<100 {
             let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-            let noise = (0..<random.next(in: 24...600)).map { _ in
+            let noise = (0..<random.next(in: FrameHeader.bytes...600)).map { _ in
                 UInt8(truncatingIfNeeded: random.next())
             }
             try raw.send(noise)
@@ -119,7 +99,7 @@ struct MalformedTests {
         #expect(node.counters.malformedFrames == 100)
         #expect(node.received.isEmpty)
         let honest = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-        try honest.send(encoded([heartbeat(1)]))
+        try honest.send(frames: [heartbeat(1)])
         iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 
@@ -163,7 +143,7 @@ struct MalformedTests {
         let node = try node(clock)
         let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
         // Any bytes postpone the timeout, even those of an unfinished frame.
-        for byte in try encoded([heartbeat(1)]) {
+        for byte in try raw.authenticated([heartbeat(1)]) {
             pass(Milliseconds(299), by: clock, [node])
             let before = node.counters.bytesReceived
             try raw.send([byte])
@@ -181,23 +161,23 @@ struct MalformedTests {
         let clock = ManualClock()
         let node = try node(clock)
         let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
-        try raw.send(encoded([heartbeat(1)]))
+        try raw.send(frames: [heartbeat(1)])
         clock.advance(by: Milliseconds(300))
         raw.awaitEnd(turning: node)
         #expect(node.received.isEmpty)
         #expect(loss(node) == .silent)
     }
 
-    /// Runs in real time, because the kernel measures how long the window stays shut. Without
-    /// receipts, nothing else notices.
+    /// The kernel measures in real time how long the window stays shut. The node's own clock stands
+    /// still, so it doesn't miss the receipts.
     @Test func aPeerThatStopsReadingIsLostWhenItsWindowStaysShut() throws {
         var limits = PeerLimits.test
         limits.silenceTimeout = Milliseconds(300)
-        let node = try TestNode()
+        let node = try TestNode(ManualClock())
         let socket = try listener()
         try node.start(
             identity(1), peers: [PeerEndpoint(node: two, addresses: [socket.address])],
-            limits: limits, versions: .checksummed, at: listener())
+            limits: limits, at: listener())
         let raw = try answer(node, on: socket)
         var index: UInt64 = 0
         iterate([node]) {

@@ -197,7 +197,7 @@ struct ReconnectTests {
                 .connected(one, .receiving), .lost(one, .receiving, .replaced),
                 .connected(one, .receiving),
             ])
-        try newer.send(encoded([heartbeat(1)]))
+        try newer.send(frames: [heartbeat(1)])
         iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 
@@ -250,7 +250,7 @@ struct ReconnectTests {
             from: identity(1), origin: .test, to: two, secret: .other, nonce: HandshakeNonce(1))
         try thief.send(hello + [UInt8](repeating: 0, count: 400))
         thief.awaitEnd(turning: node)
-        try peer.send(encoded([heartbeat(1)]))
+        try peer.send(frames: [heartbeat(1)])
         iterate([node]) { node.frames == [heartbeat(1).label] }
     }
 }

@@ -16,17 +16,16 @@ struct SendQueueTests {
         let far: StreamSocket
         private var reader: FrameReader
 
-        init(_ limits: PeerLimits = PeerLimits(), version: UInt8 = 5) throws {
+        init(_ limits: PeerLimits = PeerLimits()) throws {
             var numbers: [Int32] = [0, 0]
             let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue)
             try #require(socketpair(AF_UNIX, type, 0, &numbers) == 0)
             near = StreamSocket(Descriptor(owning: numbers[0]))
             far = StreamSocket(Descriptor(owning: numbers[1]))
             // Even when frames overtake others, their codes must follow the order on the socket.
-            let protection = FrameProtection.code(SipHash.Key([UInt8](0..<16)))
-            queue = SendQueue(
-                protection, version: version, limits: limits)
-            reader = FrameReader(protection)
+            let key = SipHash.Key([UInt8](0..<16))
+            queue = SendQueue(key: key, limits: limits)
+            reader = FrameReader(key: key)
         }
 
         func append(_ frame: PeerFrame) -> SendOutcome {
@@ -44,8 +43,6 @@ struct SendQueueTests {
                 reader.feed(Array(buffer[..<count]))
                 while let frame = try reader.next() {
                     switch frame.content {
-                    case .complete(.gossip(let gossip)) where gossip.memory != nil:
-                        frames.append("\(gossip.memory?.spareBytes ?? 0) bytes spare")
                     case .complete(let content): frames.append(content.label)
                     case .partial: frames.append("part")
                     }
@@ -72,20 +69,6 @@ struct SendQueueTests {
         for frame in urgentFrames { #expect(link.append(frame) == .queued) }
         let expected = urgentFrames + (1...queued).map { append(UInt64($0), bytes: 50_000) }
         #expect(try link.arrived() == expected.map(\.label))
-    }
-
-    /// Released programs close a connection whose gossip has fields that they don't know.
-    @Test func onlyPeersOfProtocol6GetMemoryReports() throws {
-        var gossip = Gossip(
-            state: StateDigest(index: .zero, digest: 1),
-            memberList: MemberList(sentAt: .zero, index: .zero, members: []))
-        let plain = PeerFrame.gossip(gossip).label
-        gossip.memory = MemoryReport(headroom: .scarce, spareBytes: 7)
-        for (version, expected) in [(UInt8(5), plain), (6, "7 bytes spare")] {
-            let link = try Link(version: version)
-            #expect(link.append(.gossip(gossip)) == .queued)
-            #expect(try link.arrived() == [expected])
-        }
     }
 
     @Test func smallFramesAreBoundedToo() throws {

@@ -41,13 +41,13 @@ final class TestNode: PeerReceiver {
     func start(
         _ identity: NodeIdentity, origin: LogOrigin = .test,
         secret: ClusterSecret = .test, peers: [PeerEndpoint] = [], limits: PeerLimits = .test,
-        versions: ProtocolVersionRange = .supported, at listener: consuming ListeningSocket
+        at listener: consuming ListeningSocket
     ) throws {
         mesh = try PeerMesh(
             loop: loop,
             configuration: PeerMeshConfiguration(
                 identity: identity, origin: origin, secret: secret, peers: peers,
-                limits: limits, versions: versions),
+                limits: limits),
             listener: listener, random: PRNG(seed: UInt64(identity.node.rawValue)), receiver: self)
     }
 
@@ -119,19 +119,14 @@ func pass(_ span: Milliseconds, by clock: ManualClock, _ nodes: [TestNode]) {
 }
 
 /// Nodes 1…`count`, each knowing the others, all connected both ways.
-/// - Parameters:
-///   - clock: for a test that moves time itself.
-///   - first: the protocol versions of node 1.
+/// - Parameter clock: for a test that moves time itself.
 func connectedNodes(
-    _ count: Int, limits: PeerLimits = .test, _ clock: ManualClock? = nil,
-    first: ProtocolVersionRange = .supported
+    _ count: Int, limits: PeerLimits = .test, _ clock: ManualClock? = nil
 ) throws -> [TestNode] {
     let nodes = try (0..<count).map { _ in try TestNode(clock) }
     // The ports are known only once all nodes listen.
     for (index, node) in nodes.enumerated() {
-        try node.start(
-            identity(UInt16(index + 1)), limits: limits, versions: index == 0 ? first : .supported,
-            at: listener())
+        try node.start(identity(UInt16(index + 1)), limits: limits, at: listener())
     }
     let endpoints = nodes.enumerated().compactMap { index, node in
         node.mesh.map { PeerEndpoint(node: NodeID(UInt16(index + 1)), addresses: [$0.address]) }

@@ -30,7 +30,7 @@ package struct LogClaim: Hashable, Sendable {
         /// Whether it has led the term of its last entry and stepped down, without a restart since.
         package var hasLed: Bool
         package var canCampaign: Bool
-        /// Nil if it isn't in doubt, and before peer protocol 11.
+        /// Nil if it isn't in doubt.
         package var doubt: Doubt?
         package init(
             term: Term, hasLed: Bool = false, canCampaign: Bool = true, doubt: Doubt? = nil
@@ -55,9 +55,8 @@ package struct LogClaim: Hashable, Sendable {
     /// The member's `lastPositionForVoting`.
     package var last: LogPosition
     package var isInDoubt: Bool
-    /// Nil before peer protocol 10.
-    package var standing: Standing?
-    package init(last: LogPosition, isInDoubt: Bool = false, standing: Standing? = nil) {
+    package var standing: Standing
+    package init(last: LogPosition, isInDoubt: Bool = false, standing: Standing) {
         self.last = last
         self.isInDoubt = isInDoubt
         self.standing = standing
@@ -153,8 +152,8 @@ extension Raft {
         if let doubt, isCurrent(member, doubt) {
             self.doubt?.claims[member.node] = claim
             if !doubt.heard.contains(member.node) { self.doubt?.heard.append(member.node) }
-            var isTrusted = claim.standing?.hasLed == true && claim.last.term >= doubt.term
-            plant(.deposedLeaderTrusted) { isTrusted = claim.standing?.hasLed == true }
+            var isTrusted = claim.standing.hasLed && claim.last.term >= doubt.term
+            plant(.deposedLeaderTrusted) { isTrusted = claim.standing.hasLed }
             plant(.latestLeaderIgnored) { isTrusted = false }
             if isTrusted, doubt.formerLeadersEnd == nil {
                 self.doubt?.formerLeadersEnd = claim.last
@@ -162,11 +161,9 @@ extension Raft {
         }
         // A member in doubt needs this node's claim from its own new term. A learner that is still
         // receiving its first snapshot knows no members.
-        guard claim.isInDoubt, membership.hasMember(member) || !isVoter,
-            let standing = claim.standing
-        else { return }
-        if standing.term > term {
-            follow(term: standing.term, effects: &effects)
+        guard claim.isInDoubt, membership.hasMember(member) || !isVoter else { return }
+        if claim.standing.term > term {
+            follow(term: claim.standing.term, effects: &effects)
             issueWrite(&effects)
         }
         // That term has deposed this node, which is likely to win again. So it campaigns at once.
@@ -196,7 +193,7 @@ extension Raft {
         plant(.minuteRunsAlone) { hearsMajority = true }
         guard hearsMajority else { return }
         // A node that comes late joins the others' wait, or the outage would last for both.
-        var others = doubt.heard.compactMap { doubt.claims[$0]?.standing?.doubt?.waitedTicks }
+        var others = doubt.heard.compactMap { doubt.claims[$0]?.standing.doubt?.waitedTicks }
         plant(.waitNotShared) { others = [] }
         doubt.waitedTicks = others.reduce(UInt32(clamping: Int(doubt.waitedTicks) + ticks), max)
     }
@@ -207,7 +204,7 @@ extension Raft {
         guard let doubt, !hasAllLostEntries(last) else { return true }
         var passesOverNewerLog = doubt.heard.contains { member in
             guard let claim = doubt.claims[member], claim.last > last else { return false }
-            return claim.standing?.canCampaign ?? voterSets.isVoter(member)
+            return claim.standing.canCampaign
         }
         plant(.newerLogPassedOver) { passesOverNewerLog = false }
         return !awaitsAllLogs && !passesOverNewerLog
@@ -237,10 +234,8 @@ extension Raft {
     /// B's claim, and lose it before its own claim, so that neither claim would show the entry.
     private func lastAfterDoubtTerm(of member: NodeID, _ doubt: LogDoubt) -> LogPosition? {
         guard let claim = doubt.claims[member] else { return nil }
-        let latest = doubt.claims.values.compactMap(\.standing?.doubt?.term).reduce(doubt.term, max)
-        // A version before 0.6.0 doesn't name its term.
-        let hasLeftTerm = claim.standing.map { $0.term > latest } ?? true
-        return hasLeftTerm ? claim.last : nil
+        let latest = doubt.claims.values.compactMap(\.standing.doubt?.term).reduce(doubt.term, max)
+        return claim.standing.term > latest ? claim.last : nil
     }
 
     private func otherMembers(_ doubt: LogDoubt) -> [NodeID] {

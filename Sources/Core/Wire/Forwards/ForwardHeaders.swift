@@ -15,8 +15,6 @@ package struct ForwardHeaders: Hashable, Sendable {
     /// - Parameter capacity: the bytes to make space for.
     package init(capacity: Int) { bytes.reserveCapacity(capacity) }
 
-    /// Adds a header. Name and value must be UTF-8, or a peer below protocol 8 closes the
-    /// connection.
     package mutating func append(_ name: Text, _ value: Text) {
         var writer = ByteWriter(appendingTo: exchange(&bytes, with: []))
         writer.bytes(UnsafeRawBufferPointer(name))

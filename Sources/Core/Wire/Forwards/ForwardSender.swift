@@ -31,11 +31,10 @@ package struct ForwardSender: Sendable {
         var sequence: UInt32 = 0
     }
 
-    private let encoder: FrameEncoder
     private var waiting: [Long] = []
     private var waitingBytes = 0
 
-    package init(encoder: FrameEncoder) { self.encoder = encoder }
+    package init() {}
 
     /// Whether `sendNextChunk` has nothing to send.
     package var isIdle: Bool { waiting.isEmpty }
@@ -64,7 +63,7 @@ package struct ForwardSender: Sendable {
         let long = waiting[0]
         let end = min(long.sent + ForwardChunk.payloadBytesMax, long.payload.count)
         let position: ForwardChunk.Position = end == long.payload.count ? .last : .more
-        encoder.encode(long.kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
+        FrameEncoder.encode(long.kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
             ForwardChunk.encodeHead(
                 id: long.id, sequence: long.sequence, position: position, into: &writer)
             writer.raw(long.payload[long.sent..<end])
@@ -84,7 +83,7 @@ package struct ForwardSender: Sendable {
         into buffer: inout [UInt8], payload: (inout ByteWriter) -> Void
     ) throws(ForwardSendError) {
         if payloadBytes <= ForwardChunk.payloadBytesMax {
-            encoder.encode(kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
+            FrameEncoder.encode(kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
                 ForwardChunk.encodeHead(id: id, sequence: 0, position: .last, into: &writer)
                 payload(&writer)
             }

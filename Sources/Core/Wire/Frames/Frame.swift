@@ -1,8 +1,6 @@
 // The frames that nodes send each other after the handshake. A frame has a head of fixed size and a
 // body. The body is a Raft message, a forwarded HTTP request or response, a piece of a snapshot, or
 // a status report.
-//
-// "Protocol 4" and so on are the versions in `ProtocolVersionRange`.
 
 package import Inventory
 package import Primitives
@@ -25,20 +23,17 @@ package struct Gossip: Hashable, Sendable {
     package var space: Headroom
     /// The highest feature level whose entries the node can apply.
     package var featureLevel: FeatureLevel
-    /// Nil in protocol 4.
-    package var memberList: MemberList?
-    /// Nil before protocol 6.
+    package var memberList: MemberList
+    /// Nil until the node has measured its memory.
     package var memory: MemoryReport?
-    /// Nil before protocol 8.
-    package var settings: SharedSettings?
-    /// Nil before protocol 9.
-    package var log: LogReport?
-    /// Nil before protocol 11.
+    package var settings: SharedSettings
+    package var log: LogReport
+    /// Nil unless `InstalledKeys.isReported`.
     package var keys: InstalledKeys?
     package init(
         state: StateDigest, space: Headroom = .ample, featureLevel: FeatureLevel = .current,
-        memberList: MemberList? = nil, memory: MemoryReport? = nil,
-        settings: SharedSettings? = nil, log: LogReport? = nil, keys: InstalledKeys? = nil
+        memberList: MemberList, memory: MemoryReport? = nil, settings: SharedSettings,
+        log: LogReport, keys: InstalledKeys? = nil
     ) {
         self.state = state
         self.space = space
@@ -93,12 +88,7 @@ package enum FrameError: Error, Hashable, Sendable {
     case badMagic(UInt16)
     case unsupportedVersion(UInt8)
     case unknownKind(UInt8)
-    /// A frame of protocol 4 has a field for flags, which must be zero.
-    case unsupportedFlags(UInt32)
     case bodyTooLong(bytes: Int)
-    /// The frame is damaged, or is from another cluster or group, whose checksums have another
-    /// seed.
-    case checksumMismatch
     /// The authentication code is wrong, so this is not the next frame that the peer sent on this
     /// connection.
     case wrongCode
@@ -116,11 +106,7 @@ extension FrameError: CustomStringConvertible {
         case .badMagic(let magic): "it is not a frame, because it begins with \(Hex.encode(magic))"
         case .unsupportedVersion(let version): "its version \(version) is not supported"
         case .unknownKind(let kind): "its kind \(kind) is unknown"
-        case .unsupportedFlags(let flags):
-            "its flags \(String(flags, radix: 16)) are unknown"
         case .bodyTooLong(let bytes): "its body of \(bytes) bytes is too long"
-        case .checksumMismatch:
-            "its checksum is wrong; it was damaged in transit, or comes from another cluster"
         case .wrongCode:
             "its authentication code is wrong; it was changed in transit, or arrived out of order"
         case .clockOutOfRange: "its sender's clock is centuries off"
@@ -155,25 +141,27 @@ package enum FrameKind: UInt8, Sendable {
 }
 
 /// The head of each frame, little-endian: magic u16, version u8, kind u8, body bytes u32, sender's
-/// clock i64, then the fields that `FrameProtection` describes.
+/// clock i64, and the authentication code u128 (`FrameCodes`).
 package struct FrameHeader: Hashable, Sendable {
-    /// The size of the fields that all versions have.
-    static let sharedBytes = 16
+    /// The size of a head.
+    package static let bytes = 32
     /// The largest body. An append of `Entry.dataBytesMax` in up to 4,096 entries fits.
     package static let bodyBytesMax = 256 * 1_024
     static let magic: UInt16 = 0x6648
+    /// The version of the head's layout. It is not the version of the protocol.
+    static let version: UInt8 = 5
     static let bodyBytesOffset = 4
+    static let codeOffset = 16
 
     var kind: FrameKind
     var bodyBytes: Int
     var sentAt: WallTime
 
-    /// Reads the shared fields at the beginning of the bytes. Throws if this version can't read the
-    /// frame.
-    init(from reader: inout ByteReader, version: UInt8) throws(FrameError) {
+    /// Reads the fields before the code. Throws if this version can't read the frame.
+    init(from reader: inout ByteReader) throws(FrameError) {
         let raw = try Self.fields(of: &reader)
         guard raw.magic == Self.magic else { throw .badMagic(raw.magic) }
-        guard raw.version == version else { throw .unsupportedVersion(raw.version) }
+        guard raw.version == Self.version else { throw .unsupportedVersion(raw.version) }
         guard let kind = FrameKind(rawValue: raw.kind) else { throw .unknownKind(raw.kind) }
         guard raw.bodyBytes <= Self.bodyBytesMax else {
             throw .bodyTooLong(bytes: Int(raw.bodyBytes))

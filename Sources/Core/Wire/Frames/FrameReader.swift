@@ -1,16 +1,15 @@
-// Reads the frames that a peer sends, and checks their checksums or authentication codes.
-// `FrameEncoder` writes them. A forward is an HTTP request or response that travels between a
-// follower and the leader, in several frames if it is long.
+// Reads the frames that a peer sends, and checks their authentication codes. `FrameEncoder` writes
+// them. A forward is an HTTP request or response that travels between a follower and the leader, in
+// several frames if it is long.
 
 import Inventory
-import Primitives
+package import Primitives
 import Raft
 
 /// Splits a connection's byte stream into frames, however it arrives, and assembles long forwards.
 /// No input can crash it. Any bytes are read as frames, as the beginning of a frame, or as an
 /// error.
 package struct FrameReader: Sendable {
-    private let protection: FrameProtection
     private var codes: FrameCodes
     private var buffer: [UInt8] = []
     /// The position of the first byte not yet returned.
@@ -18,13 +17,7 @@ package struct FrameReader: Sendable {
     private var assembly = ForwardAssembly()
     private var failure: FrameError?
 
-    package init(_ protection: FrameProtection) {
-        self.protection = protection
-        codes = FrameCodes(protection)
-    }
-
-    /// For frames of protocol 4.
-    package init(seed: FrameSeed) { self.init(.checksum(seed)) }
+    package init(key: SipHash.Key) { codes = FrameCodes(key: key) }
 
     /// Takes bytes that the connection received. Before the next call, call `next` until it returns
     /// nil, so that at most one unfinished frame is kept.
@@ -51,38 +44,20 @@ package struct FrameReader: Sendable {
     }
 
     private mutating func decodeNext() throws(FrameError) -> ReceivedFrame? {
-        let body = start + protection.headBytes
+        let body = start + FrameHeader.bytes
         guard buffer.count >= body else { return nil }
         var head = ByteReader(buffer, range: start..<body)
-        let header = try FrameHeader(from: &head, version: protection.version)
-        guard buffer.count - body >= header.bodyBytes else { return nil }
-        try checkFrame(to: body + header.bodyBytes, &head)
-        var reader = ByteReader(buffer, range: body..<body + header.bodyBytes)
-        let content = try decode(header.kind, from: &reader)
-        start = body + header.bodyBytes
-        return ReceivedFrame(sentAt: header.sentAt, content: content)
-    }
-
-    /// Verifies the checksum or code of the frame that ends at `end`.
-    /// - Parameter head: positioned after the fields that all versions share.
-    private mutating func checkFrame(to end: Int, _ head: inout ByteReader) throws(FrameError) {
-        switch protection {
-        case .checksum(let seed):
-            let flags: UInt32
-            let checksum: UInt32
-            do { (flags, checksum) = (try head.u32(), try head.u32()) } catch {
-                throw .malformed(error)
-            }
-            guard flags == 0 else { throw .unsupportedFlags(flags) }
-            let bodyBytes = end - start - protection.headBytes
-            guard checksum == seed.checksum(ofFrameAt: start, in: buffer, bodyBytes: bodyBytes)
-            else { throw .checksumMismatch }
-        case .code(let key):
-            let isNext = buffer.withUnsafeBytes {
-                codes.confirm(UnsafeRawBufferPointer(rebasing: $0[start..<end]), key)
-            }
-            guard isNext else { throw .wrongCode }
+        let header = try FrameHeader(from: &head)
+        let end = body + header.bodyBytes
+        guard buffer.count >= end else { return nil }
+        let isAuthentic = buffer.withUnsafeBytes {
+            codes.confirm(UnsafeRawBufferPointer(rebasing: $0[start..<end]))
         }
+        guard isAuthentic else { throw .wrongCode }
+        var reader = ByteReader(buffer, range: body..<end)
+        let content = try decode(header.kind, from: &reader)
+        start = end
+        return ReceivedFrame(sentAt: header.sentAt, content: content)
     }
 
     private mutating func decode(
@@ -151,29 +126,17 @@ extension Gossip {
         let digest = try reader.u64()
         let space = Headroom(rawValue: try reader.u8())
         let featureLevel = FeatureLevel(rawValue: try reader.u16())
-        let hasMemberList = reader.remaining > 0
-        let memberList = hasMemberList ? try MemberList.decode(from: &reader) : nil
-        guard let index, let space, hasMemberList == (memberList != nil) else { return nil }
+        guard let index, let space, let memberList = try MemberList.decode(from: &reader),
+            let settings = try SharedSettings.decode(from: &reader),
+            let log = try LogReport.decode(from: &reader)
+        else { return nil }
         var gossip = Gossip(
             state: StateDigest(index: index, digest: digest), space: space,
-            featureLevel: featureLevel, memberList: memberList)
-        // Later protocols have added optional parts, in this order: the settings, the log's report
-        // and the keys, which each begin with a tag, and the report of memory, which begins with
-        // its headroom.
+            featureLevel: featureLevel, memberList: memberList, settings: settings, log: log)
+        // Two optional parts follow: the keys, which begin with a tag, and the report of memory,
+        // which begins with its headroom.
         guard reader.remaining > 0 else { return gossip }
         var next = try reader.u8()
-        if next == SharedSettings.tag {
-            guard let settings = try SharedSettings.decode(from: &reader) else { return nil }
-            gossip.settings = settings
-            guard reader.remaining > 0 else { return gossip }
-            next = try reader.u8()
-        }
-        if next == LogReport.tag {
-            guard let log = try LogReport.decode(from: &reader) else { return nil }
-            gossip.log = log
-            guard reader.remaining > 0 else { return gossip }
-            next = try reader.u8()
-        }
         if next == InstalledKeys.tag {
             guard let keys = try InstalledKeys.decode(from: &reader) else { return nil }
             gossip.keys = keys

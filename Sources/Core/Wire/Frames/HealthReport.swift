@@ -23,8 +23,7 @@ package struct Incident: Hashable, Sendable {
     }
 }
 
-/// The incidents of one node, or of a program that has reported to it. Nodes send these to each
-/// other from protocol 7.
+/// The incidents of one node, or of a program that has reported to it.
 package struct HealthReport: Hashable, Sendable {
     package struct Source: Hashable, Sendable {
         /// Such as `mail` or `node`.

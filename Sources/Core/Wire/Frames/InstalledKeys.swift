@@ -3,15 +3,15 @@
 
 package import Primitives
 
-/// The keys of a node's configuration file. Part of the gossip from protocol 11, unless its
-/// `version` is 0.
+/// The keys of a node's configuration file. Part of the gossip, unless its `version` is 0.
 package struct InstalledKeys: Hashable, Sendable {
     /// How often `holdfast-install` has changed the keys. An edit by hand doesn't count.
     package let version: UInt32
     /// The `fingerprint` of each key, in ascending order.
     package let fingerprints: [UInt64]
 
-    /// The first byte of the encoding. It differs from the other optional parts' first bytes.
+    /// The first byte of the encoding. It differs from every `Headroom`, with which the report of
+    /// memory begins, so a reader can tell which optional part of the gossip comes next.
     static let tag = UInt8.max - 2
     /// With this limit, the gossip fits into a frame. A node with more keys reports none.
     private static let countMax = 4_096

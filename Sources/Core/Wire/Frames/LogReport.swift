@@ -7,20 +7,20 @@
 import Primitives
 package import Raft
 
-/// What a node says about its log. Part of the gossip from protocol 9.
+/// What a node says about its log.
 package struct LogReport: Hashable, Sendable {
     package var claim: LogClaim
     /// Each election is passed on until every voter has an entry of its term or a later one.
     package var forcedElections: [ForcedElection]
 
-    /// The first byte of the encoding. It differs from every `Headroom` and from the tag of
-    /// `SharedSettings`, so a reader can tell which part of the gossip comes next.
-    static let tag = UInt8.max - 1
+    /// The first byte of the encoding.
+    private static let tag = UInt8.max - 1
 
-    /// The bits of the byte with the flags. Protocol 9 has only the first, and 10 lacks the last.
+    /// The bits of the byte with the flags.
     private struct Flags: OptionSet {
         let rawValue: UInt8
         static let isInDoubt = Flags(rawValue: 1)
+        /// Always set.
         static let hasStanding = Flags(rawValue: 2)
         static let hasLed = Flags(rawValue: 4)
         static let canCampaign = Flags(rawValue: 8)
@@ -32,30 +32,23 @@ package struct LogReport: Hashable, Sendable {
         self.forcedElections = forcedElections
     }
 
-    /// In protocol 10, `hasLed` is about the standing's term, and a standing has no doubt.
-    package mutating func limitToProtocol10() {
-        if claim.standing?.term != claim.last.term { claim.standing?.hasLed = false }
-        claim.standing?.doubt = nil
-    }
-
     private var flags: Flags {
         var flags: Flags = claim.isInDoubt ? .isInDoubt : []
-        guard let standing = claim.standing else { return flags }
-        if standing.hasLed { flags.insert(.hasLed) }
-        if standing.canCampaign { flags.insert(.canCampaign) }
-        if standing.doubt != nil { flags.insert(.hasDoubt) }
+        if claim.standing.hasLed { flags.insert(.hasLed) }
+        if claim.standing.canCampaign { flags.insert(.canCampaign) }
+        if claim.standing.doubt != nil { flags.insert(.hasDoubt) }
         return flags.union(.hasStanding)
     }
 
-    /// The tag, the last entry, the flags, the standing's term and doubt if it has them, the
-    /// number of elections, and each one's term and entry.
+    /// The tag, the last entry, the flags, the standing's term, its doubt if it has one, the number
+    /// of elections, and each one's term and entry.
     func encode(into writer: inout ByteWriter) {
         writer.u8(Self.tag)
         writer.u64(claim.last.term.rawValue)
         writer.u64(claim.last.index.rawValue)
         writer.u8(flags.rawValue)
-        if let standing = claim.standing { writer.u64(standing.term.rawValue) }
-        if let doubt = claim.standing?.doubt {
+        writer.u64(claim.standing.term.rawValue)
+        if let doubt = claim.standing.doubt {
             writer.u64(doubt.term.rawValue)
             writer.u32(doubt.waitedTicks)
         }
@@ -67,21 +60,19 @@ package struct LogReport: Hashable, Sendable {
         }
     }
 
-    /// Reads what follows the tag. Nil if a field has a value that no sender writes.
+    /// Nil if a field has a value that no sender writes.
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> LogReport? {
-        guard let last = try position(from: &reader) else { return nil }
+        guard try reader.u8() == tag, let last = try position(from: &reader) else { return nil }
         let flags = Flags(rawValue: try reader.u8())
-        var report = LogReport(LogClaim(last: last, isInDoubt: flags.contains(.isInDoubt)))
-        if flags.contains(.hasStanding) {
-            guard let term = Term(encoded: try reader.u64()) else { return nil }
-            report.claim.standing = LogClaim.Standing(
-                term: term, hasLed: flags.contains(.hasLed),
-                canCampaign: flags.contains(.canCampaign))
-        }
+        guard let term = Term(encoded: try reader.u64()) else { return nil }
+        let standing = LogClaim.Standing(
+            term: term, hasLed: flags.contains(.hasLed), canCampaign: flags.contains(.canCampaign))
+        var report = LogReport(
+            LogClaim(last: last, isInDoubt: flags.contains(.isInDoubt), standing: standing))
         if flags.contains(.hasDoubt) {
             guard let term = Term(encoded: try reader.u64()) else { return nil }
             let doubt = LogClaim.Doubt(term: term, waitedTicks: try reader.u32())
-            report.claim.standing?.doubt = doubt
+            report.claim.standing.doubt = doubt
         }
         let count = try reader.u8()
         guard report.flags == flags, count <= ForcedElection.countMax else { return nil }

@@ -7,8 +7,7 @@
 package import Primitives
 
 /// The members that a node knows, with an echo of the last list from each. An echo tells its
-/// receiver the round-trip time. If the receiver isn't in the list, it was removed. Part of the
-/// gossip from protocol 5 on.
+/// receiver the round-trip time. If the receiver isn't in the list, it was removed.
 package struct MemberList: Hashable, Sendable {
     /// Describes the last list that this list's sender has received from a member.
     package struct Echo: Hashable, Sendable {

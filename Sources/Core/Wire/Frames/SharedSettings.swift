@@ -31,8 +31,7 @@ package struct RetentionTimes: Hashable, Sendable {
     }
 }
 
-/// A node's values of the settings that all members should share. Part of the gossip from
-/// protocol 8.
+/// A node's values of the settings that all members should share.
 package struct SharedSettings: Hashable, Sendable {
     package var times: RetentionTimes
     /// Whether the node has yet to learn another member's `times`.
@@ -40,10 +39,8 @@ package struct SharedSettings: Hashable, Sendable {
     /// A hash of each setting, in an order to which later versions only append.
     package var digests: [UInt64]
 
-    /// The first byte of the encoding. These settings are an optional part of the gossip, and so is
-    /// the report of memory, which begins with a byte from 0 to 2 (`Headroom`). A reader tells them
-    /// apart by this byte.
-    static let tag = UInt8.max
+    /// The first byte of the encoding.
+    private static let tag = UInt8.max
 
     package init(times: RetentionTimes, lacksTimes: Bool, digests: [UInt64]) {
         self.times = times
@@ -62,8 +59,9 @@ package struct SharedSettings: Hashable, Sendable {
         for digest in digests { writer.u64(digest) }
     }
 
-    /// Reads what follows the tag. Nil if a field has a value that no sender writes.
+    /// Nil if a field has a value that no sender writes.
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> SharedSettings? {
+        guard try reader.u8() == tag else { return nil }
         let times = try RetentionTimes(
             liveEventSeconds: reader.u32(), eventSeconds: reader.u32(),
             changeSeconds: reader.u32(), endedHoldSeconds: reader.u32())

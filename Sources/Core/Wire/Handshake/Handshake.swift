@@ -7,24 +7,20 @@ package import Primitives
 /// The secret that only the nodes of a cluster know.
 package struct ClusterSecret: Sendable {
     /// The first is this node's own. While the secret is being changed, peers may still have the
-    /// old one, or already have the new one.
-    private let saved: [SavedSecret]
+    /// old one, or already have the new one. Invisible characters that an editor may have added are
+    /// left out (`SavedSecret`).
+    fileprivate let keys: [[UInt8]]
 
     /// Each has at least 16 bytes, which the configuration's reader checks.
     package init(_ own: SavedSecret, or other: SavedSecret? = nil) {
-        saved = [own] + [other].compactMap(\.self)
+        let saved = [own] + [other].compactMap(\.self)
         for secret in saved {
             invariant(secret.bytes.count >= 16, "a cluster secret of \(secret.bytes.count) bytes")
         }
+        keys = saved.map(\.text)
     }
 
     package init(_ bytes: [UInt8]) { self.init(SavedSecret(file: bytes)) }
-
-    /// This node's own key, then the other. Protocol 4 uses the secret exactly as it was saved.
-    /// Later protocols ignore invisible characters that an editor may have added (`SavedSecret`).
-    func keys(ofVersion version: UInt8) -> [[UInt8]] {
-        saved.map { version < ProtocolVersionRange.authenticated ? $0.bytes : $0.text }
-    }
 }
 
 /// The result of a handshake: the other end knows the secret and claims to be `peer`.
@@ -34,21 +30,18 @@ package struct PeerSession: Hashable, Sendable {
     package var peerIncarnation: Incarnation
     package var peerOrigin: LogOrigin
     package var version: UInt8
-    /// For the frames on this connection, which all come from the initiator.
-    package var protection: FrameProtection
+    /// Authenticates the frames on this connection, which all come from the initiator.
+    package var frameKey: SipHash.Key
     /// The port on which the peer listens for its peers. 0 if the peer's hello doesn't say, or if
     /// this node has dialled the peer.
     package var peerPort: UInt16
 
     package var peerInstance: NodeInstance { NodeInstance(peer, peerIncarnation) }
 
-    /// Whether the acceptor acknowledges arriving bytes now and then with a `receipt`, so that the
-    /// initiator notices a dead connection. Earlier protocols close a connection on which the
-    /// acceptor sends anything.
-    package var hasReceipts: Bool { version >= ProtocolVersionRange.withReceipts }
-
-    /// ASCII's ACK. It needs no authentication code, because a forged receipt only keeps a dead
-    /// connection open, and anyone who can forge one can also block the next connection.
+    /// The acceptor acknowledges arriving bytes now and then with this byte, ASCII's ACK, so that
+    /// the initiator notices a dead connection. It needs no authentication code, because a forged
+    /// receipt only keeps a dead connection open, and anyone who can forge one can also block the
+    /// next connection.
     package static let receipt: UInt8 = 0x06
 }
 
@@ -76,8 +69,12 @@ extension HandshakeError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .malformed: "does not speak this protocol"
+        case .unsupportedVersions(let versions)
+        where versions.newest < ProtocolVersionRange.supported.oldest:
+            "speaks only peer protocol \(versions), which is too old; "
+                + ProtocolVersionRange.upgradeAdvice
         case .unsupportedVersions(let versions):
-            "speaks protocol versions \(versions) only"
+            "speaks only peer protocol \(versions), which is too new; upgrade this node"
         case .wrongCluster(let cluster, let group, _):
             "belongs to cluster \(cluster.hex), group \(group.rawValue)"
         case .otherOrigin(let origin):
@@ -237,12 +234,11 @@ package struct Handshake: Sendable {
             version: version, from: local, origin: origin, to: hello.from.node,
             nonce: nonce, proof: [])
         // The first key is this node's own secret.
-        let proofs = Proofs(
-            hello: received, challenge: challenge, key: secret.keys(ofVersion: version)[0])
+        let proofs = Proofs(hello: received, challenge: challenge, key: secret.keys[0])
         challenge.proof = proofs.acceptor
         let session = PeerSession(
             local: local, peer: hello.from.node, peerIncarnation: hello.from.incarnation,
-            peerOrigin: hello.origin, version: version, protection: proofs.protection,
+            peerOrigin: hello.origin, version: version, frameKey: proofs.frameKey,
             peerPort: hello.port)
         state = .awaitingProof(session, expected: proofs.initiator)
         return .proceed(send: HandshakeMessage.challenge(challenge).encoded)
@@ -263,15 +259,13 @@ package struct Handshake: Sendable {
             return fail(.unexpectedNode(challenge.from.node))
         }
         guard challenge.to == local.node else { return fail(.unexpectedNode(challenge.to)) }
-        let candidates = secret.keys(ofVersion: challenge.version).map {
-            Proofs(hello: hello, challenge: challenge, key: $0)
-        }
+        let candidates = secret.keys.map { Proofs(hello: hello, challenge: challenge, key: $0) }
         let proofs = candidates.first { constantTimeEqual(challenge.proof, $0.acceptor) }
         guard let proofs else { return fail(.wrongSecret) }
         let session = PeerSession(
             local: local, peer: peer, peerIncarnation: challenge.from.incarnation,
             peerOrigin: challenge.origin, version: challenge.version,
-            protection: proofs.protection, peerPort: 0)
+            frameKey: proofs.frameKey, peerPort: 0)
         return conclude(session, send: HandshakeMessage.proof(proofs.initiator).encoded)
     }
 
@@ -296,13 +290,13 @@ package struct Handshake: Sendable {
     }
 }
 
-/// The proof that each end must present, and the protection of the frames that follow. All three
+/// The proof that each end must present, and the key of the frames that follow. All three
 /// are HMACs of the same transcript, the hello and the challenge, under different labels. The
 /// transcript has a nonce from each end, so no two connections share a key for their frames.
 private struct Proofs {
     let acceptor: [UInt8]
     let initiator: [UInt8]
-    let protection: FrameProtection
+    let frameKey: SipHash.Key
 
     init(hello: [UInt8], challenge: Challenge, key: [UInt8]) {
         var transcript = ByteWriter(capacity: 192)
@@ -314,11 +308,6 @@ private struct Proofs {
         }
         acceptor = code("holdfast handshake, acceptor:")
         initiator = code("holdfast handshake, initiator:")
-        let cluster = challenge.from.cluster
-        let group = challenge.from.group
-        protection =
-            challenge.version < ProtocolVersionRange.authenticated
-            ? .checksum(FrameSeed(cluster: cluster, group: group))
-            : .code(SipHash.Key(code("holdfast frames, initiator to acceptor:")))
+        frameKey = SipHash.Key(code("holdfast frames, initiator to acceptor:"))
     }
 }

@@ -12,30 +12,13 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
         self.newest = newest
     }
 
-    /// Frames have a checksum.
-    package static let checksummed: UInt8 = 4
-    /// Frames have a code that proves their sender and their order.
-    package static let authenticated: UInt8 = 5
-    /// Frames are those of protocol 5, and the acceptor sends receipts for them. Gossip also
-    /// reports memory.
-    package static let withReceipts: UInt8 = 6
-    /// Peers also send each other health reports.
-    package static let withHealthReports: UInt8 = 7
-    /// Gossip also has the settings that all members should share.
-    package static let withSharedSettings: UInt8 = 8
-    /// Gossip also says where the sender's log ends.
-    package static let withLogReports: UInt8 = 9
-    /// Gossip also has the sender's standing in elections.
-    package static let withStandings: UInt8 = 10
-    /// A standing also describes its node's doubt, and `hasLed` outlasts the term. Gossip also has
-    /// the keys that the installer gave the sender.
-    package static let withDoubts: UInt8 = 11
+    /// The versions that this program speaks. Holdfast 0.7.0 is the first release that speaks 11.
+    package static let supported = ProtocolVersionRange(oldest: 11, newest: 11)
 
-    /// The versions that Holdfast 0.1 speaks.
-    package static let firstRelease = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
-    /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(
-        oldest: checksummed, newest: withDoubts)
+    /// What an operator does about a peer that is too old.
+    static let upgradeAdvice =
+        "stop all nodes, install this version, and start them again, or upgrade all nodes to "
+        + "0.7.0 first"
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 
@@ -83,7 +66,9 @@ package enum HandshakeRejection: UInt8, Sendable {
 extension HandshakeRejection: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .version: "it supports none of this node's protocol versions"
+        case .version:
+            "it supports none of this node's protocol versions. If it is older than 0.7.0, "
+                + ProtocolVersionRange.upgradeAdvice
         case .wrongCluster: "it belongs to another cluster"
         case .unexpectedNode: "it expected another node"
         }

@@ -70,12 +70,6 @@ package struct NodeConfiguration: Equatable, Sendable {
 
     static let defaultHTTPLoopsMax = 4
 
-    /// The peer protocol versions that this node offers. A node that is limited to feature level 3
-    /// offers only those of the release that had this level.
-    package var peerVersions: ProtocolVersionRange {
-        core.featureLevel == .v3 ? .firstRelease : .supported
-    }
-
     /// The initial members, for the identity file and the handshakes with peers.
     /// - Parameter state: the state that their log begins with, if they continue a backup.
     package func bootstrapMembers(with state: BootstrapState? = nil) -> BootstrapMembers {

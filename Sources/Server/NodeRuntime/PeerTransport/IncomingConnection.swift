@@ -14,8 +14,7 @@ final class IncomingConnection {
     private var reader: FrameReader
     /// Nil once the connection is closed.
     private var silenceTimer: SilenceTimer?
-    /// Nil if the peer's protocol has no receipts.
-    private var nextReceiptAt: MonotonicTime?
+    private var nextReceiptAt: MonotonicTime
 
     /// - Parameter onLoss: called when the connection ends by itself, not by `close`.
     init(
@@ -26,8 +25,8 @@ final class IncomingConnection {
         self.socket = socket
         self.context = context
         self.onLoss = onLoss
-        reader = FrameReader(session.protection)
-        nextReceiptAt = session.hasReceipts ? context.loop.now : nil
+        reader = FrameReader(key: session.frameKey)
+        nextReceiptAt = context.loop.now
         try socket.register(for: .read) { [unowned self] _ in readFrames() }
         silenceTimer = SilenceTimer(on: context.loop, timeout: context.limits.silenceTimeout) {
             [unowned self] in end(.silent)
@@ -84,7 +83,7 @@ final class IncomingConnection {
     /// Sends a receipt for any bytes, not only for whole frames, so that a slow link survives a
     /// frame that takes long.
     private func sendReceiptIfDue() {
-        guard let due = nextReceiptAt, due <= context.loop.now else { return }
+        guard nextReceiptAt <= context.loop.now else { return }
         nextReceiptAt = context.loop.now + context.limits.receiptInterval
         // If the connection is broken, reading finds that out.
         try? socket.send([PeerSession.receipt])
@@ -101,11 +100,6 @@ final class IncomingConnection {
     }
 
     private func end(_ loss: PeerLoss) {
-        // Closing may not reach a silent peer, because a proxy may not pass the close on. A current
-        // peer reconnects anyway once the receipts stop. An older one expects none, so send it one:
-        // any unexpected byte makes it reconnect.
-        let expectsReceipts = nextReceiptAt != nil
-        if loss == .silent, !expectsReceipts { try? socket.send([PeerSession.receipt]) }
         close()
         onLoss(self, loss)
     }

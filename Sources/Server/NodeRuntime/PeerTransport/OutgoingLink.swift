@@ -41,8 +41,8 @@ final class OutgoingLink {
     private var isWritable = true
     /// Nil unless the link is open.
     private var queue: SendQueue?
-    /// Nil unless the link is open and the peer sends receipts. TCP can't replace them, because a
-    /// proxy acknowledges bytes that it never delivers.
+    /// Nil unless the link is open. TCP can't replace receipts, because a proxy acknowledges bytes
+    /// that it never delivers.
     private var receiptTimer: SilenceTimer?
     private var backoff: Backoff
     /// The failures since the last wait.
@@ -100,13 +100,8 @@ final class OutgoingLink {
         }
     }
 
-    /// The peer's connection to this node has ended. An older peer sends no receipts, so silence on
-    /// its connection is the only sign that this link may hang too.
-    func peerDisconnected(_ loss: PeerLoss) {
-        inbound = nil
-        let getsReceipts = receiptTimer != nil
-        if loss == .silent, !getsReceipts { lose(.silent) }
-    }
+    /// The peer's connection to this node has ended.
+    func peerDisconnected() { inbound = nil }
 
     /// Sets the peer's addresses. An open connection is kept.
     func setAddresses(_ addresses: [SocketAddress]) {
@@ -174,8 +169,7 @@ final class OutgoingLink {
     private func beginHandshake(_ socket: PeerSocket, _ timeout: TimerID) {
         let (handshake, hello) = Handshake.initiate(
             from: context.identity, origin: context.origin, to: peer.node,
-            secret: context.secret, nonce: context.nonce(), port: context.port,
-            versions: context.versions)
+            secret: context.secret, nonce: context.nonce(), port: context.port)
         do {
             try socket.stream.connectionResult()
             try socket.send(hello)
@@ -199,8 +193,8 @@ final class OutgoingLink {
             }
             context.loop.cancel(timeout)
             phase = .open(socket, session.peerInstance, since: context.loop.now)
-            queue = SendQueue(session.protection, version: session.version, limits: context.limits)
-            if session.hasReceipts { awaitReceipts() }
+            queue = SendQueue(key: session.frameKey, limits: context.limits)
+            awaitReceipts()
             lastAddress = untried[0]
             untried = []
             failures = []
@@ -271,9 +265,10 @@ final class OutgoingLink {
             case .wouldBlock: break
             case .closed: lose(.closedByPeer)
             case .bytes(let count):
-                guard let receiptTimer, bytes[..<count].allSatisfy({ $0 == PeerSession.receipt })
-                else { return lose(.unexpectedBytes) }
-                receiptTimer.reset()
+                guard bytes[..<count].allSatisfy({ $0 == PeerSession.receipt }) else {
+                    return lose(.unexpectedBytes)
+                }
+                receiptTimer?.reset()
             }
         } catch {
             lose(.broken(error))

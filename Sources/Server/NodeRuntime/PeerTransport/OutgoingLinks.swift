@@ -60,9 +60,9 @@ final class OutgoingLinks {
     }
 
     /// A peer's connection to this node has ended.
-    func peerDisconnected(_ node: NodeID, _ loss: PeerLoss) {
+    func peerDisconnected(_ node: NodeID) {
         inbound[node] = nil
-        link(to: node)?.peerDisconnected(loss)
+        link(to: node)?.peerDisconnected()
         for link in nonMembers where link.peer.node == node { link.close() }
         nonMembers.removeAll { $0.peer.node == node }
     }

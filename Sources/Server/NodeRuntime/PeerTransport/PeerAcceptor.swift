@@ -111,7 +111,7 @@ final class PeerAcceptor {
         }
         let handshake = Handshake.accept(
             as: context.identity, origin: context.origin, secret: context.secret,
-            nonce: context.nonce(), versions: context.versions)
+            nonce: context.nonce())
         let connection = UnauthenticatedConnection(socket, handshake)
         try socket.register(for: .read) { [unowned self, unowned connection] _ in
             advance(connection)
@@ -187,7 +187,7 @@ final class PeerAcceptor {
     private func lose(_ connection: IncomingConnection, _ loss: PeerLoss) {
         connections.removeAll { $0 === connection }
         context.counters.connectionsLost += 1
-        if loss != .replaced { outgoing.peerDisconnected(connection.peer, loss) }
+        if loss != .replaced { outgoing.peerDisconnected(connection.peer) }
         context.receiver.peerLost(connection.peer, .receiving, loss)
     }
 }

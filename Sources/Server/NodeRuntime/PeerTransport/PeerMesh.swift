@@ -100,7 +100,6 @@ final class MeshContext {
     var origin: LogOrigin
     let secret: ClusterSecret
     let limits: PeerLimits
-    let versions: ProtocolVersionRange
     /// The port at which this node listens for its peers.
     let port: UInt16
     /// The receiver owns the mesh.
@@ -120,7 +119,6 @@ final class MeshContext {
         origin = configuration.origin
         secret = configuration.secret
         limits = configuration.limits
-        versions = configuration.versions
         self.port = port
         self.random = random
         self.receiver = receiver

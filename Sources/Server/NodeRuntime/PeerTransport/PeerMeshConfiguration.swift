@@ -22,21 +22,16 @@ package struct PeerMeshConfiguration: Sendable {
     /// The other members, excluding this node.
     package var peers: [PeerEndpoint]
     package var limits: PeerLimits
-    /// The protocol versions that it offers its peers: all that this program supports, except in
-    /// tests.
-    package var versions: ProtocolVersionRange
 
     package init(
         identity: NodeIdentity, origin: LogOrigin, secret: ClusterSecret,
-        peers: [PeerEndpoint], limits: PeerLimits = PeerLimits(),
-        versions: ProtocolVersionRange = .supported
+        peers: [PeerEndpoint], limits: PeerLimits = PeerLimits()
     ) {
         self.identity = identity
         self.origin = origin
         self.secret = secret
         self.peers = peers
         self.limits = limits
-        self.versions = versions
     }
 }
 

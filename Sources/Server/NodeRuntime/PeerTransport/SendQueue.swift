@@ -20,8 +20,7 @@ struct SendQueue {
     /// work.
     private static let refillsMax = 4
 
-    private let encoder: FrameEncoder
-    /// Writes each frame's integrity code, which depends on the frame's position in the connection.
+    /// Writes each frame's authentication code, which depends on its position in the connection.
     private var codes: FrameCodes
     private let bulkBytesMax: Int
     private var output: OutputBuffer
@@ -30,19 +29,14 @@ struct SendQueue {
     private var bulk: [[UInt8]] = []
     private var bulkHead = 0
     private var bulkBytes = 0
-    private var forwards: ForwardSender
+    private var forwards = ForwardSender()
     /// Bytes of bulk that have gone to the output since the last chunk of a long forward.
     private var bulkSinceChunk = 0
-    /// The protocol that the peer speaks.
-    private let version: UInt8
     /// Bytes that were sent so far.
     private(set) var bytesSent = 0
 
-    init(_ protection: FrameProtection, version: UInt8, limits: PeerLimits) {
-        self.version = version
-        encoder = FrameEncoder(protection)
-        codes = FrameCodes(protection)
-        forwards = ForwardSender(encoder: encoder)
+    init(key: SipHash.Key, limits: PeerLimits) {
+        codes = FrameCodes(key: key)
         bulkBytesMax = limits.bulkBytesMax
         // `refill` adds bulk only below `outputBytesUsual`. The last array that it adds may have
         // small frames and one of the largest size, which is `outputBytesUsual` again. The rest of
@@ -60,35 +54,22 @@ struct SendQueue {
             // Appends keep their order. That includes empty ones, because a follower rejects an
             // append that arrives before the entries that it follows. Raft allows all other
             // messages to overtake appends.
-            return appendBulk(frameBytes: request.frameBytes) { [encoder] _, buffer in
-                encoder.encode(.appendRequest(request), sentAt: sentAt, into: &buffer)
+            return appendBulk(frameBytes: request.frameBytes) { _, buffer in
+                FrameEncoder.encode(.appendRequest(request), sentAt: sentAt, into: &buffer)
             }
         case .raft(let message):
-            return appendUrgent { [encoder] in
-                encoder.encode(message, sentAt: sentAt, into: &$0)
-            }
-        case .gossip(var gossip):
-            // Leave out the fields that the peer's protocol version doesn't have.
-            if !encoder.isAuthenticated { gossip.memberList = nil }
-            if version < ProtocolVersionRange.withReceipts { gossip.memory = nil }
-            if version < ProtocolVersionRange.withSharedSettings { gossip.settings = nil }
-            if version < ProtocolVersionRange.withLogReports { gossip.log = nil }
-            if version < ProtocolVersionRange.withDoubts { gossip.log?.limitToProtocol10() }
-            if version < ProtocolVersionRange.withDoubts { gossip.keys = nil }
-            if version < ProtocolVersionRange.withStandings { gossip.log?.claim.standing = nil }
-            return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
+            return appendUrgent { FrameEncoder.encode(message, sentAt: sentAt, into: &$0) }
+        case .gossip(let gossip):
+            return appendUrgent { FrameEncoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .health(let report):
-            // Skip the report for an older peer, which would close the connection at a frame that
-            // it doesn't know. That doesn't count as a dropped frame.
-            guard version >= ProtocolVersionRange.withHealthReports else { return .queued }
-            return appendBulk { [encoder] _, buffer in
-                encoder.encode(report, sentAt: sentAt, into: &buffer)
+            return appendBulk { _, buffer in
+                FrameEncoder.encode(report, sentAt: sentAt, into: &buffer)
             }
         case .snapshotRequest(let part):
-            return appendUrgent { [encoder] in encoder.encode(part, sentAt: sentAt, into: &$0) }
+            return appendUrgent { FrameEncoder.encode(part, sentAt: sentAt, into: &$0) }
         case .snapshotPiece(let piece):
-            return appendBulk(frameBytes: SnapshotPiece.bytesMax) { [encoder] _, buffer in
-                encoder.encode(piece, sentAt: sentAt, into: &buffer)
+            return appendBulk(frameBytes: SnapshotPiece.bytesMax) { _, buffer in
+                FrameEncoder.encode(piece, sentAt: sentAt, into: &buffer)
             }
         case .forwardRequest(let request):
             return appendBulk { (forwards, buffer) throws(ForwardSendError) in
@@ -187,9 +168,8 @@ struct SendQueue {
         }
     }
 
-    /// Adds the frames' integrity codes, and moves them to the output. A code depends on the
-    /// frame's position, so it can only be written here, where no other frame can overtake it any
-    /// more.
+    /// Adds the frames' codes, and moves them to the output. A code depends on the frame's
+    /// position, so it can only be written here, where no other frame can overtake it any more.
     private mutating func moveToOutput(_ frames: inout [UInt8]) {
         codes.writeCode(into: &frames)
         let isTaken = output.offer(frames)

@@ -61,8 +61,7 @@ struct NodeAssembly {
                 recovered.identity.bootstrap, shardCount: recovered.identity.shardCount),
             secret: ClusterSecret(
                 configuration.clusterSecret.saved, or: configuration.otherClusterSecret?.saved),
-            peers: [],
-            versions: configuration.peerVersions)
+            peers: [])
         let raft = try listen("raft_listen", configuration.raftListen)
         let http = try listenForClients(devClock?.host)
         let addresses = (http: http.addresses, raft: raft.addresses)

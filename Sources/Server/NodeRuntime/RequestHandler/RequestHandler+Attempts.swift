@@ -33,7 +33,7 @@ extension RequestHandler {
         switch origin {
         case .client(let slot):
             server?.hasClientClosed(slot.connection) == false ? cluster.stamp : nil
-        // Followers of earlier versions send no stamp.
+        // A request that this node makes for its subscribers has no stamp.
         case .peer, .subscribers: incoming.head.forwardedStamp ?? cluster.stamp
         }
     }

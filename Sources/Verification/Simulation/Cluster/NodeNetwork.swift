@@ -27,6 +27,10 @@ struct NodeNetwork {
 }
 
 /// Encodes messages between simulated nodes as real frames, in reusable buffers.
+///
+/// The simulated network loses, repeats and reorders frames, which real nodes see only across
+/// several connections. So all frames share one connection, and a frame gets its authentication
+/// code when it arrives.
 struct NodeFrames {
     /// A handle to a frame in flight. It is valid until the frame is discarded.
     struct Handle {
@@ -34,10 +38,10 @@ struct NodeFrames {
     }
 
     static let cluster = ClusterID(1)
-    private static let seed = FrameSeed(cluster: cluster, group: .first)
+    private static let key = SipHash.Key([UInt8](0..<16))
 
-    private let encoder = FrameEncoder(seed: seed)
-    private var reader = FrameReader(seed: seed)
+    private var codes = FrameCodes(key: key)
+    private var reader = FrameReader(key: key)
     private var buffers: [[UInt8]] = []
     private var vacant: [Int] = []
 
@@ -50,13 +54,13 @@ struct NodeFrames {
 
     mutating func encode(_ message: Message, sentAt clock: WallTime) -> Handle {
         let slot = freeSlot()
-        encoder.encode(message, sentAt: clock, into: &buffers[slot])
+        FrameEncoder.encode(message, sentAt: clock, into: &buffers[slot])
         return Handle(slot: slot)
     }
 
     mutating func encode(_ gossip: Gossip, sentAt clock: WallTime) -> Handle {
         let slot = freeSlot()
-        encoder.encode(gossip, sentAt: clock, into: &buffers[slot])
+        FrameEncoder.encode(gossip, sentAt: clock, into: &buffers[slot])
         return Handle(slot: slot)
     }
 
@@ -74,6 +78,7 @@ struct NodeFrames {
 
     /// The input that a node gets when the frame arrives.
     mutating func decode(_ frame: Handle, from peer: NodeInstance) -> Input {
+        codes.writeCode(into: &buffers[frame.slot])
         reader.feed(buffers[frame.slot])
         do {
             guard let frame = try reader.next(), case .complete(let content) = frame.content else {

@@ -24,7 +24,7 @@ extension ClusterTests {
             let lines = result.output.split(separator: "\n", omittingEmptySubsequences: false)
             try #require(lines.count == 4)
             #expect(lines[0].wholeMatch(of: /holdfast \d+\.\d+\.\d+/) != nil)
-            let formats = /peer protocol \d+ to \d+, commands \d+, files \d+/
+            let formats = /peer protocol \d+( to \d+)?, commands \d+, files \d+/
             #expect(lines[1].wholeMatch(of: formats) != nil)
             #expect(lines[2].wholeMatch(of: /commit ([0-9a-f]{40}|unknown)/) != nil)
             #expect(lines[3].isEmpty)

@@ -39,8 +39,8 @@ extension ScriptedRafts {
 
 extension LogClaim {
     fileprivate var traceText: String {
-        "\((standing?.term ?? .zero).traceText)  log ends at \(last.traceText)"
-            + (standing?.hasLed == true ? ", has led" : "")
-            + (standing?.doubt.map { ", in doubt since \($0.term.traceText)" } ?? "")
+        "\(standing.term.traceText)  log ends at \(last.traceText)"
+            + (standing.hasLed ? ", has led" : "")
+            + (standing.doubt.map { ", in doubt since \($0.term.traceText)" } ?? "")
     }
 }

@@ -2,29 +2,24 @@ import Primitives
 import Raft
 import Wire
 
-/// The bytes that `c3733d7` sends: frames of every kind in both protocols, and the handshake.
+/// The bytes that `d1aa91a` sends: frames of every kind, and the handshake.
 enum GoldenFrames {
     struct Sample: Sendable {
         let name: String
         let bytes: [UInt8]
     }
 
-    static let samples: [Sample] = {
-        let key = SipHash.Key([UInt8](0..<16))
-        return frames(.checksum(FrameSamples.seed), "protocol 4") + frames(.code(key), "protocol 5")
-            + handshake(.firstRelease, "protocol 4")
-            + handshake(ProtocolVersionRange(oldest: 4, newest: 5), "protocol 5")
-    }()
+    static let samples = frames() + handshake()
 
-    private static func frames(_ protection: FrameProtection, _ version: String) -> [Sample] {
-        var codes = FrameCodes(protection)
+    private static func frames() -> [Sample] {
+        var codes = FrameCodes(key: FrameSamples.key)
         return (1...3 as ClosedRange<UInt64>).flatMap { seed in
             var samples = FrameSamples(seed: seed)
-            return samples.frames(protection).enumerated().map { number, sample in
+            return samples.frames().enumerated().map { number, sample in
                 var bytes = sample.bytes
                 codes.writeCode(into: &bytes)
                 return Sample(
-                    name: "c3733d7 \(version), \(kind(of: sample.frame)) \(seed).\(number)",
+                    name: "d1aa91a protocol 11, \(kind(of: sample.frame)) \(seed).\(number)",
                     bytes: bytes)
             }
         }
@@ -36,10 +31,9 @@ enum GoldenFrames {
         return Mirror(reflecting: message).children.first?.label ?? ""
     }
 
-    /// The handshake of node 1, which dials, with node 2: hello, challenge, proof.
-    private static func handshake(
-        _ versions: ProtocolVersionRange, _ version: String
-    ) -> [Sample] {
+    /// The handshake of node 1, which dials, with node 2: hello, challenge, proof. Node 1 offers
+    /// the versions of 0.7.0, and node 2 those of this program.
+    private static func handshake() -> [Sample] {
         func node(_ id: UInt16) -> NodeIdentity {
             NodeIdentity(
                 cluster: ClusterID(0xC1), group: .first, node: NodeID(id),
@@ -51,14 +45,13 @@ enum GoldenFrames {
         let secret = ClusterSecret(Array("a secret of the cluster".utf8))
         var (initiator, hello) = Handshake.initiate(
             from: node(1), origin: origin, to: NodeID(2), secret: secret,
-            nonce: HandshakeNonce(11), versions: versions)
+            nonce: HandshakeNonce(11), versions: ProtocolVersionRange(oldest: 4, newest: 11))
         var acceptor = Handshake.accept(
-            as: node(2), origin: origin, secret: secret, nonce: HandshakeNonce(22),
-            versions: versions)
+            as: node(2), origin: origin, secret: secret, nonce: HandshakeNonce(22))
         let challenge = hello.flatMap { acceptor.advanceHandshake([$0]).bytes }
         let proof = challenge.flatMap { initiator.advanceHandshake([$0]).bytes }
         return [("hello", hello), ("challenge", challenge), ("proof", proof)].map {
-            Sample(name: "c3733d7 \(version), \($0)", bytes: $1)
+            Sample(name: "d1aa91a protocol 11, \($0)", bytes: $1)
         }
     }
 }

@@ -4,11 +4,10 @@ import Primitives
 import Raft
 import Wire
 
-/// The bytes of an authenticated peer: frames with correct checksums around any body, and bytes
-/// that are not frames.
+/// The bytes of an authenticated peer: frames with correct codes around any body, and bytes that
+/// are not frames.
 enum FrameProperties {
-    private static let cluster = ClusterID(0xC1)
-    static let seed = FrameSeed(cluster: cluster, group: .first)
+    static let key = SipHash.Key([UInt8](0..<16))
 
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
         let stream = stream(input)
@@ -24,7 +23,7 @@ enum FrameProperties {
             let bytes = FrameBytes.first(in: stream[offset...])
             offset += bytes.count
             guard case .complete(let content) = frame.content else { continue }
-            try check(content, sentAt: frame.sentAt, bytes)
+            try check(content, sentAt: frame.sentAt, FrameBytes.withoutCode(bytes))
             verdict = .accepted
         }
         return verdict
@@ -35,6 +34,7 @@ enum FrameProperties {
     private static func stream(_ input: [UInt8]) -> [UInt8] {
         var choices = Choices(input)
         var stream: [UInt8] = []
+        var number: UInt64 = 0
         while !choices.isEmpty {
             let kind = choices.byte()
             let clock = choices.byte()
@@ -47,14 +47,16 @@ enum FrameProperties {
                     let missing = FrameBytes.fullChunkBytes - body.count
                     body += repeatElement(0x2E, count: max(0, missing))
                 }
-                stream += FrameBytes.checked(kind: kind & 0x3F, clock: clock, body, seed)
+                stream += FrameBytes.authenticated(
+                    kind: kind & 0x3F, clock: clock, body, number: number)
+                number += 1
             }
         }
         return stream
     }
 
     private static func frames(_ pieces: [[UInt8]]) -> ([ReceivedFrame], FrameError?) {
-        var reader = FrameReader(seed: seed)
+        var reader = FrameReader(key: key)
         var frames: [ReceivedFrame] = []
         for piece in pieces {
             reader.feed(piece)
@@ -70,23 +72,22 @@ enum FrameProperties {
     private static func check(
         _ content: PeerFrame, sentAt: WallTime, _ bytes: [UInt8]
     ) throws(BrokenProperty) {
-        let encoder = FrameEncoder(seed: seed)
         var again: [UInt8] = []
         switch content {
         case .raft(let message):
             try require(message.isBounded, "terms and indexes leave room for arithmetic")
-            encoder.encode(message, sentAt: sentAt, into: &again)
+            FrameEncoder.encode(message, sentAt: sentAt, into: &again)
             try require(again == bytes, "a message has one encoding")
         case .gossip(let gossip):
-            encoder.encode(gossip, sentAt: sentAt, into: &again)
+            FrameEncoder.encode(gossip, sentAt: sentAt, into: &again)
             try require(again == bytes, "gossip has one encoding")
         case .health(let report):
             try require(report.incidents.count <= HealthReport.incidentsMax, "a report is bounded")
         case .snapshotRequest(let part):
-            encoder.encode(part, sentAt: sentAt, into: &again)
+            FrameEncoder.encode(part, sentAt: sentAt, into: &again)
             try require(again == bytes, "a request for a snapshot has one encoding")
         case .snapshotPiece(let piece):
-            encoder.encode(piece, sentAt: sentAt, into: &again)
+            FrameEncoder.encode(piece, sentAt: sentAt, into: &again)
             try require(again == bytes, "a piece of a snapshot has one encoding")
         case .forwardRequest(let request):
             try checkSending(content, sentAt) { (sender, bytes) throws(ForwardSendError) in
@@ -106,12 +107,14 @@ enum FrameProperties {
         _ content: PeerFrame, _ sentAt: WallTime,
         send: (inout ForwardSender, inout [UInt8]) throws(ForwardSendError) -> Void
     ) throws(BrokenProperty) {
-        var sender = ForwardSender(encoder: FrameEncoder(seed: seed))
+        var sender = ForwardSender()
         var bytes: [UInt8] = []
         do { try send(&sender, &bytes) } catch {
             throw BrokenProperty("what arrived can be sent: \(error)")
         }
         while !sender.isIdle { sender.sendNextChunk(sentAt: sentAt, into: &bytes) }
+        var codes = FrameCodes(key: key)
+        codes.writeCode(into: &bytes)
         let (frames, error) = frames([bytes])
         try require(error == nil && frames.last?.content == .complete(content), "it arrives")
         try require(
@@ -155,30 +158,37 @@ enum FrameBytes {
     static let fullChunkBytes = 13 + 64 * 1_024
 
     /// A frame of any kind around any body. The low bits of `clock` choose the sender's clock as a
-    /// power of two. From 192 on, the flags are not those of this version.
-    static func checked(
-        kind: UInt8, clock: UInt8, _ body: [UInt8], _ seed: FrameSeed
+    /// power of two. From 192 on, the code is that of the next frame.
+    /// - Parameter number: how many frames came before it on its connection.
+    static func authenticated(
+        kind: UInt8, clock: UInt8, _ body: [UInt8], number: UInt64
     ) -> [UInt8] {
-        var writer = ByteWriter(capacity: 24 + body.count)
+        var writer = ByteWriter(capacity: 32 + body.count)
         writer.u16(0x6648)
-        writer.u8(4)
+        writer.u8(5)
         writer.u8(kind)
         writer.u32(UInt32(body.count))
         writer.i64(Int64(bitPattern: 1 << UInt64(clock & 63)))
-        writer.u32(clock >= 192 ? 2 : 0)
-        var crc = CRC32C(seed: seed.checksum)
-        crc.update(writer.bytes)
-        crc.update(body)
-        writer.u32(crc.value)
+        var hash = SipHash(key: FrameProperties.key)
+        hash.update(clock >= 192 ? number + 1 : number)
+        let code = (writer.bytes + body).withUnsafeBytes { [hash] in hash.finish($0) }
+        writer.u128(code)
         writer.raw(body)
         return writer.bytes
+    }
+
+    /// The frame with zeros for its code, as the encoder leaves it.
+    static func withoutCode(_ frame: [UInt8]) -> [UInt8] {
+        var frame = frame
+        frame.replaceSubrange(16..<32, with: repeatElement(0, count: 16))
+        return frame
     }
 
     /// The first frame in the bytes, according to its own length field.
     static func first(in bytes: ArraySlice<UInt8>) -> [UInt8] {
         var length = ByteReader(Array(bytes.dropFirst(4).prefix(4)))
         let bodyBytes = (try? length.u32()).map { Int($0) } ?? 0
-        return Array(bytes.prefix(24 + bodyBytes))
+        return Array(bytes.prefix(32 + bodyBytes))
     }
 }
 

@@ -129,7 +129,7 @@ private struct HandshakeRun {
             try require(session.peer == NodeID(2), "the session names the acceptor")
         }
         if let accepted = acceptor.session, let dialled = dialler.session {
-            try require(accepted.protection == dialled.protection, "both check frames alike")
+            try require(accepted.frameKey == dialled.frameKey, "both check frames alike")
             try require(accepted.version == dialled.version, "both speak one version")
             try require(
                 accepted.peer == dialled.local.node

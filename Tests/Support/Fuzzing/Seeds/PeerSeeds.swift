@@ -15,28 +15,35 @@ enum PeerSeeds {
     ]
 
     static var frames: [[UInt8]] {
-        let encoder = FrameEncoder(seed: FrameProperties.seed)
         var inputs = messages.map { message in
-            input { encoder.encode(message, sentAt: .zero, into: &$0) }
+            input { FrameEncoder.encode(message, sentAt: .zero, into: &$0) }
         }
-        inputs.append(
-            input {
-                let echo = MemberList.Echo(
-                    sentAt: MonotonicTime(nanoseconds: 4), age: Milliseconds(250))
-                let member = MemberList.Entry(
-                    instance: NodeInstance(NodeID(1), Incarnation(6)), echo: echo)
-                let gossip = Gossip(
-                    state: StateDigest(index: LogIndex(9), digest: 7),
-                    memberList: MemberList(
-                        sentAt: MonotonicTime(nanoseconds: 5), index: LogIndex(3),
-                        members: [member]))
-                encoder.encode(gossip, sentAt: .zero, into: &$0)
-            })
+        inputs.append(input { FrameEncoder.encode(gossip, sentAt: .zero, into: &$0) })
         inputs += forwards
         inputs.append(inputs.reduce([], +))
         // Bytes that are not a frame.
         inputs.append([0xC0, 0, 0, 4, 1, 2, 3, 4])
         return inputs
+    }
+
+    private static var gossip: Gossip {
+        let echo = MemberList.Echo(sentAt: MonotonicTime(nanoseconds: 4), age: Milliseconds(250))
+        let member = MemberList.Entry(instance: NodeInstance(NodeID(1), Incarnation(6)), echo: echo)
+        let times = RetentionTimes(
+            liveEventSeconds: 1, eventSeconds: 2, changeSeconds: 3, endedHoldSeconds: 4)
+        let last = LogPosition(term: Term(2), index: LogIndex(9))
+        let standing = LogClaim.Standing(
+            term: Term(3), doubt: LogClaim.Doubt(term: Term(2), waitedTicks: 9))
+        return Gossip(
+            state: StateDigest(index: LogIndex(9), digest: 7),
+            memberList: MemberList(
+                sentAt: MonotonicTime(nanoseconds: 5), index: LogIndex(3), members: [member]),
+            memory: MemoryReport(headroom: .scarce, spareBytes: 7),
+            settings: SharedSettings(times: times, lacksTimes: false, digests: [5]),
+            log: LogReport(
+                LogClaim(last: last, isInDoubt: true, standing: standing),
+                forcedElections: [ForcedElection(term: Term(3), lastKept: last)]),
+            keys: InstalledKeys(version: 3, fingerprints: [8, 9]))
     }
 
     private static var messages: [Message] {
@@ -79,8 +86,7 @@ enum PeerSeeds {
                 id: 4, status: $0, headers: [$1: "1"],
                 body: Array("{}".utf8))
         }
-        let encoder = FrameEncoder(seed: FrameProperties.seed)
-        var sender = ForwardSender(encoder: encoder)
+        var sender = ForwardSender()
         let short =
             [
                 input { try? sender.send(request, sentAt: .zero, into: &$0) }
@@ -107,7 +113,7 @@ enum PeerSeeds {
     private static func input(_ encode: (inout [UInt8]) -> Void) -> [UInt8] {
         var frame: [UInt8] = []
         encode(&frame)
-        let body = frame.dropFirst(24)
+        let body = frame.dropFirst(FrameHeader.bytes)
         return [frame[3], 40, UInt8(body.count >> 8), UInt8(body.count & 0xFF)] + body
     }
 

@@ -128,7 +128,7 @@ package struct ProgramVersion: Hashable, Sendable {
     /// The release's version.
     package var version: String
     package var commit: String
-    /// The versions of the protocol between nodes, such as `4 to 5`.
+    /// The versions of the protocol between nodes, such as `11` or `11 to 12`.
     package var peerProtocol: String
     /// The newest commands that it understands, as a `feature_level`.
     package var commands: Int

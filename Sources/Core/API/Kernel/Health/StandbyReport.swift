@@ -36,8 +36,7 @@ package struct StandbyReport: Hashable, Sendable {
 }
 
 /// Between nodes, a standby's report travels as a `HealthReport`, with one field in each line of
-/// its source's name. A node of an earlier version then keeps it like any other report, and shows
-/// nothing, because it has no incidents.
+/// its source's name.
 extension StandbyReport {
     private static let program = "webhook standby"
     private static let separator = UInt8(ascii: "\n")

@@ -19,9 +19,8 @@ import Raft
 import Wire
 
 struct DoubtState: Sendable {
-    /// The latest report of every node that was heard since this node started. The value is nil for
-    /// a node of an earlier version, whose gossip has no report.
-    fileprivate var reports: [NodeID: LogReport?] = [:]
+    /// The latest report of every node that was heard since this node started.
+    fileprivate var reports: [NodeID: LogReport] = [:]
     /// When those reports arrived. This node's own log may not know their senders as members.
     fileprivate var heardAt: [NodeInstance: MonotonicTime] = [:]
     /// Whether the node waited for the others at the last tick. Nil before its first tick in doubt.
@@ -62,14 +61,12 @@ extension NodeCore {
     }
 
     /// Takes what a peer's gossip says about its log.
-    /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
-    mutating func receive(_ report: LogReport?, from peer: NodeInstance) {
-        doubt.reports.updateValue(report, forKey: peer.node)
+    mutating func receive(_ report: LogReport, from peer: NodeInstance) {
+        doubt.reports[peer.node] = report
         if raft.isInDoubt { doubt.heardAt[peer] = now.monotonic }
-        raft.record(report?.claim ?? LogClaim(last: .zero), of: peer, effects: &raftEffects)
-        guard let news = report?.forcedElections.filter(concernsAnyVoter), !news.isEmpty else {
-            return
-        }
+        raft.record(report.claim, of: peer, effects: &raftEffects)
+        let news = report.forcedElections.filter(concernsAnyVoter)
+        guard !news.isEmpty else { return }
         raft.remember(raft.forcedElections + news, effects: &raftEffects)
     }
 
@@ -107,10 +104,10 @@ extension NodeCore {
             halt(.entriesMissingInCluster(from: missed), &effects)
             return .kept
         }
-        // Keep them until the leader has sent gossip from its own term. An earlier version sends no
-        // report of its log, so there is nothing to wait for.
-        guard let report = doubt.reports[leader] else { return .kept }
-        if let report, report.claim.last.term < term { return .kept }
+        // Keep them until the leader has sent gossip from its own term.
+        guard let report = doubt.reports[leader], report.claim.last.term >= term else {
+            return .kept
+        }
         guard let missed else { return .replaceable }
         if doubt.droppedFrom != missed { effects.events.append(.holdsDropped(from: missed)) }
         doubt.droppedFrom = missed
@@ -150,7 +147,7 @@ extension NodeCore {
 
     private func lastTerm(of member: NodeID) -> Term {
         if member == raft.id { return raft.lastPosition.term }
-        return doubt.reports[member]??.claim.last.term ?? .zero
+        return doubt.reports[member]?.claim.last.term ?? .zero
     }
 
     private var heardNodes: [NodeInstance] {
@@ -200,11 +197,10 @@ extension NodeCore {
 
     /// Sales may wait until a node in doubt hears of this node's new standing.
     private mutating func gossipIfAwaited() {
-        guard let standing = raft.claim(canCampaign: true).standing,
-            (standing.term, standing.hasLed) != doubt.standing
-        else { return }
+        let standing = raft.claim(canCampaign: true).standing
+        guard (standing.term, standing.hasLed) != doubt.standing else { return }
         doubt.standing = (standing.term, standing.hasLed)
-        if raft.isInDoubt || doubt.reports.values.contains(where: { $0?.claim.isInDoubt == true }) {
+        if raft.isInDoubt || doubt.reports.values.contains(where: \.claim.isInDoubt) {
             gossipSoon()
         }
     }

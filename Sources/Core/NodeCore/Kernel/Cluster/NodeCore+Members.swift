@@ -84,7 +84,7 @@ struct PeerReports: Sendable {
     /// How long ago any peer last heard from the member, as far as their reports show.
     func silence(of member: NodeID, at now: MonotonicTime) -> Milliseconds? {
         reports.compactMap { report -> Milliseconds? in
-            let entry = report.gossip.memberList?.members.first { $0.instance.node == member }
+            let entry = report.gossip.memberList.members.first { $0.instance.node == member }
             return entry?.echo.map { $0.age + now.milliseconds(since: report.at) }
         }.min()
     }
@@ -98,7 +98,7 @@ struct PeerReports: Sendable {
     /// Nil also if the installer has never changed the peer's keys.
     func keys(of peer: NodeID) -> InstalledKeys? { self[peer]?.keys }
 
-    /// Nil also if the peer runs an older version.
+    /// Nil also if the peer hasn't measured its memory yet.
     func memory(of peer: NodeID) -> MemoryReport? { self[peer]?.memory }
 }
 
@@ -163,12 +163,11 @@ extension Raft {
 extension NodeCore {
     mutating func receiveGossip(_ gossip: Gossip, from peer: NodeInstance, _ clock: WallTime) {
         clocks.peers.record(clock, from: peer.node, at: now.monotonic)
-        if let list = gossip.memberList {
-            clocks.peers.received(list, with: clock, from: peer.node, at: now.monotonic)
-            checkOwnMembership(in: list)
-            if raft.isInDoubt, !list.members.isEmpty {
-                raft.record(members: list.members.map(\.instance), asOf: list.index)
-            }
+        let list = gossip.memberList
+        clocks.peers.received(list, with: clock, from: peer.node, at: now.monotonic)
+        checkOwnMembership(in: list)
+        if raft.isInDoubt, !list.members.isEmpty {
+            raft.record(members: list.members.map(\.instance), asOf: list.index)
         }
         raft.recordIncarnation(peer)
         receive(gossip.log, from: peer)

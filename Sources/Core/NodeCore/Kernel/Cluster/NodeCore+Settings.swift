@@ -2,8 +2,7 @@
 //
 // Deleting can't be undone, and any member may become the leader. So a leader deletes only what
 // every member's settings would delete. If two members keep the feed's changes for 7 days and the
-// third for 30, they are kept for 30. Members report their settings in their gossip. Members of
-// earlier versions don't, and count as agreeing.
+// third for 30, they are kept for 30. Members report their settings in their gossip.
 
 import Inventory
 package import Primitives
@@ -15,7 +14,7 @@ package struct MemberNews: Hashable, Sendable {
     package let id: NodeID
     /// Nil if the member has been silent since this node started.
     package let heardAt: MonotonicTime?
-    /// Nil if the member has been silent, or runs an earlier version.
+    /// Nil if the member has been silent.
     package let settings: SharedSettings?
     /// Whether a leader was elected without the member, although the member may have committed
     /// entries that no other has (`LogDoubt.swift`).
