@@ -61,7 +61,7 @@ export const searchWords = (/** @type {string} */ name) =>
  */
 export async function otherDates(show, signal) {
   const q = searchWords(show.name);
-  const query = new URLSearchParams({ limit: "200", from: listedFrom(), q });
+  const query = new URLSearchParams({ limit: "200", from: listedFrom(), ...(q && { q }) });
   const { body } = await call("GET", inGroupOf(show.event_id, `/events?${query}`), { signal });
   const others = body.data.filter((/** @type {Show} */ one) =>
     playOf(one) === playOf(show) && one.event_id !== show.event_id && isUpcoming(one));

@@ -63,7 +63,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
         &client,
         event(
             more: #","on_sale_at":"1970-01-01T00:00:01Z","max_seats_per_user":4,"#
-                + #""hold_ttl_seconds":{"max":900,"min":1,"default":5},"x":null"#))
+                + #""hold_ttl_seconds":{"max":900,"min":1,"default":5}"#))
     #expect(new.onSaleAt == WallTime(1_000))
     #expect(new.ttl == HoldTTL(minSeconds: 1, defaultSeconds: 5, maxSeconds: 900))
     #expect(new.maxSeatsPerUser == 4)
@@ -96,7 +96,7 @@ private func createEvent(_ client: inout Client, _ body: String) throws -> Creat
     var client = Client()
     let first = try createEvent(&client, event()).bodyHash
     for same in [
-        event(more: #","unknown":1"#), event().replacing("\":", with: "\" : "),
+        event().replacing("\":", with: "\" : "),
         event(["name": #""\u004eacht""#]), event(["prices": #"{"*":900,"P":4500}"#]),
         event(["starts_at": #""2026-11-22T11:35:30.000Z""#]),
     ] {
@@ -185,8 +185,8 @@ private func venue(_ sections: String, name: String = #""Hall""#) -> String {
     let text = venue(
         #"[{"id":"P","name":"Parquet","color":"red","rows":["#
             + #"{"id":"A","seats":{"from":1,"to":3}},{"id":"B","seats":["\"x\"","\\y"]}]},"#
-            + #"{"id":"","name":"Balcony","color":null,"x":0,"#
-            + #""rows":[{"id":"B","seats":{"to":11,"from":10,"y":[]}}]}]"#)
+            + #"{"id":"","name":"Balcony","color":null,"#
+            + #""rows":[{"id":"B","seats":{"to":11,"from":10}}]}]"#)
     guard case .createVenue(let new) = try client.write("POST", "/venues", headers: keyed, text)
     else {
         Issue.record("refused")

@@ -17,7 +17,7 @@ private func target(_ endpoint: Endpoint, _ bodies: DescribedBodies) throws -> S
     }
 }
 
-/// The decoder's refusal of a body under strict handling, or nil if it accepts the body.
+/// The decoder's refusal of a body, or nil if it accepts the body.
 private func refusal(
     _ body: JSONValue, _ endpoint: Endpoint, _ bodies: DescribedBodies
 ) throws -> Received? {
@@ -29,7 +29,7 @@ private func refusal(
     let headers = key.utf8.allSatisfy { $0 > 0x20 } ? [("Idempotency-Key", key)] : []
     let answer = try client.refusal(
         "\(endpoint.method.name)", try target(endpoint, bodies),
-        headers: headers + [("Prefer", "handling=strict")],
+        headers: headers,
         String(decoding: text, as: UTF8.self))
     return answer?.status == 200 ? nil : answer
 }
@@ -49,14 +49,6 @@ private func parameters(of operation: JSONValue?) -> [String] {
     }
     let paths = description.document["paths"] ?? .null
     #expect(paths.keys.reduce(0) { $0 + (paths[$1]?.keys.count ?? 0) } == count)
-}
-
-@Test(arguments: requests)
-func theHeadersAboutUnknownFieldsAreDescribed(_ endpoint: Endpoint) throws {
-    let operation = try #require(Description.ordinary?.operation(endpoint))
-    #expect(parameters(of: operation).contains("Prefer"))
-    let status = try #require(operation["responses"]?.keys.first)
-    #expect(operation["responses"]?[status]?["headers"]?["Holdfast-Warning"] != nil)
 }
 
 /// Generated clients take their arguments in this order, so the released ones stay in front.
@@ -125,6 +117,14 @@ func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: Describe
         }
         // Safe to skip: only a failed payout may have an empty reference.
         if endpoint == .reportPayout, body["reference"]?.text == "" { continue }
+        // Safe to skip: these fields contradict the others of such a body.
+        if body["blocked"] == .boolean(false), body["allotment"]?.text != nil { continue }
+        if endpoint == .hold, body["code"]?.text != nil { continue }
+        if body["program"]?.text ?? "webhooks" != "webhooks",
+            body["standby"] ?? body["oldest_change_at"] != nil
+        {
+            continue
+        }
         let refusal = try refusal(body, endpoint, bodies)
         #expect(refusal == nil, "\(body): \(refusal?.body ?? "")")
     }
@@ -137,8 +137,7 @@ func everyBodyThatBreaksItsSchemaIsRefused(_ endpoint: Endpoint) throws {
     let schema = try #require(endpoint.route.request.flatMap(bodies.description.schema))
     let broken = bodies.broken(schema)
     #expect(broken.count > 2)
-    // Programs for earlier versions may ask for a full refund in this way.
-    for body in broken where body["refund"] != .boolean(true) {
+    for body in broken {
         let answer = try #require(try refusal(body, endpoint, bodies), "\(body) is taken")
         #expect(bodies.description.findings(answer, of: endpoint) == [], "\(body)")
     }

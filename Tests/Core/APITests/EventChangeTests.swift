@@ -93,35 +93,6 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     #expect(try change(#"{"cancel_at":null,"status":"cancelled"}"#)?.kindInLog == .amendEvent)
 }
 
-@Test(arguments: [
-    #""cancel_at":"tomorrow""#, #""cancel_at":1795343400"#, #""cancel_at":"1969-01-01T00:00:00Z""#,
-    #""cancel_at":"2999-01-01T00:00:00Z","status":"cancelled""#,
-])
-func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throws {
-    #expect(try change("{\(fields)}")?.kindInLog == .amendEvent)
-    let warning = try OpenCall.eventChange.answer(fields)["holdfast-warning"]
-    #expect(warning?.hasPrefix(#"ignored field "cancel_at""#) == true)
-    let strict = try OpenCall.eventChange.answer(fields, prefer: ["handling=strict"])
-    #expect(strict.blamed == ["cancel_at"])
-}
-
-@Test func cancelAtInThePastIsIgnoredOnlyBesideOtherChanges() throws {
-    let field = #""cancel_at":"2020-01-01T00:00:00Z""#
-    let refusal = Answer.outcome(.refused(.eventInvalid(.cancellationInThePast)))
-    func again(_ call: OpenCall) throws -> Decision {
-        var incoming = try #require(try call.decode(field).0.requestToDecodeAgain(after: refusal))
-        return RequestDecoder(Client.configuration)
-            .decode(&incoming, body: call.body(field), at: Sample.now) { 1 }
-    }
-    guard case .submit(.write(.amendEvent(let rest, _))) = try again(.eventChange),
-        case .respond(let alone) = try again(OpenCall(method: "PATCH", path: path))
-    else { throw UnreadableResponse() }
-    #expect(rest.name == "N" && rest.cancelAt == nil)
-    #expect(try Client.receive(alone).status == 422)
-    let (strict, _) = try OpenCall.eventChange.decode(field, prefer: ["handling=strict"])
-    #expect(strict.requestToDecodeAgain(after: refusal) == nil)
-}
-
 @Test func anEventShowsItsEndAndTicketTypes() throws {
     var content = Sample.eventContent()
     content.endsAt = Sample.now
@@ -148,8 +119,7 @@ func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throw
 ])
 func invalidTicketTypesAreRefused(_ types: String, _ status: Int, _ field: String) throws {
     var client = Client()
-    let refused = try client.refusal(
-        "PATCH", path, headers: [("Prefer", "handling=strict")], #"{"ticket_types":[\#(types)]}"#)
+    let refused = try client.refusal("PATCH", path, #"{"ticket_types":[\#(types)]}"#)
     #expect(refused?.status == status)
     #expect(refused?.blamed == ["ticket_types" + field])
 }

@@ -19,7 +19,7 @@ private func body(
     var client = Client()
     for (more, ttl) in [
         ("", nil), (#","ttl_seconds":60"#, 60 as UInt32?), (#","ttl_seconds":null"#, nil),
-        (#","unknown":{"a":[1.5,true]}"#, nil), (#","ttl_seconds":4294967295"#, UInt32.max),
+        (#","ttl_seconds":4294967295"#, UInt32.max),
     ] {
         guard case .hold(let new) = try client.write("POST", holds, body(more: more)) else {
             Issue.record("\(more)")
@@ -32,7 +32,7 @@ private func body(
         #expect(new.ttlSeconds == ttl)
         #expect(new.holdBits == client.drawn)
     }
-    #expect(client.drawn == 105)
+    #expect(client.drawn == 104)
 }
 
 @Test(arguments: [
@@ -119,7 +119,7 @@ func invalidHoldNamesTheField(
     for (text, extend, release, key) in [
         (#"{"extend_seconds":60}"#, 60 as UInt32?, [], nil as String?),
         (#"{"release_seat_ids":["a","b"]}"#, nil, ["a", "b"], "k"),
-        (#"{"extend_seconds":1,"release_seat_ids":["a"],"x":1}"#, 1, ["a"], nil),
+        (#"{"extend_seconds":1,"release_seat_ids":["a"]}"#, 1, ["a"], nil),
     ] {
         let headers = key.map { [("Idempotency-Key", $0)] } ?? []
         guard
@@ -226,7 +226,7 @@ func invalidPurchaseNamesTheField(
 
 @Test func releasesAndCancellationsNeedNoBody() throws {
     var client = Client()
-    guard case .releaseHold(Sample.hold) = try client.write("DELETE", hold, "not read") else {
+    guard case .releaseHold(Sample.hold) = try client.write("DELETE", hold) else {
         Issue.record("no release")
         return
     }
@@ -255,7 +255,7 @@ func anImpossibleIDIsNotFound(_ method: String, _ path: String) throws {
     var client = Client()
     for id in ["x", Sample.refundText, String(Sample.eventText.dropLast()), "EVT_", "%20"] {
         let refusal = try #require(
-            try client.refusal(method, path.replacing("{}", with: id), body()))
+            try client.refusal(method, path.replacing("{}", with: id), "{}"))
         #expect(refusal.status == 404, "\(id)")
         #expect(refusal.code == "not_found")
     }

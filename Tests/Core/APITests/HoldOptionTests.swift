@@ -41,7 +41,7 @@ private func hold(_ more: String, as key: String = Client.seller) throws -> NewH
 @Test(arguments: [
     (#""pick":{}"#, 400, "pick.quantity"), (#""pick":{"quantity":0}"#, 422, "pick.quantity"),
     (#""pick":{"quantity":11}"#, 422, "pick.quantity"),
-    (#""pick":{"quantity":1},"seat_ids":["P-A-1"]"#, 400, "pick"),
+    (#""pick":{"quantity":1},"seat_ids":["P-A-1"]"#, 422, "pick"),
     (#""pick":{"quantity":2,"accessible":3}"#, 422, "pick.accessible"),
     (#""pick":{"quantity":2,"accessible":"yes"}"#, 400, "pick.accessible"),
     (#""pick":null"#, 400, "pick"),
@@ -58,14 +58,6 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
     let refused = try client.refusal("POST", holds, body)
     #expect(refused?.status == status, "\(body)")
     #expect(refused?.blamed == [field], "\(body)")
-}
-
-@Test func shopsKeepFieldsOfTheirOwn() throws {
-    let own = #""seat_ids":["P-A-1"],"preference":"aisle","references":[1]"#
-    #expect(try hold(own)?.options == nil)
-    #expect(try hold(own)?.annotations == nil)
-    #expect(
-        try hold(own + #","reference":"Order 17""#)?.annotations?.reference == "Order 17")
 }
 
 @Test func onlySellersExchange() throws {
@@ -172,7 +164,7 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
     (#"{"id":"P","name":"P","standing":0}"#, 422, "sections[0].standing"),
     (#"{"id":"P","name":"P"}"#, 400, "sections[0].rows"),
     (
-        #"{"id":"P","name":"P","standing":4,"rows":[{"id":"A","seats":["1"]}]}"#, 400,
+        #"{"id":"P","name":"P","standing":4,"rows":[{"id":"A","seats":["1"]}]}"#, 422,
         "sections[0].rows"
     ),
     (#"{"id":"P","name":"P","rows":[{"id":" ","seats":["1"]}]}"#, 400, "sections[0].rows[0].id"),

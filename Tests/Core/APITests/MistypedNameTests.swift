@@ -60,6 +60,8 @@ private let calls = [
         ["node_id", "incarnation", "raft_address", "http_url", "replaces"]),
 ]
 
+private func advice(_ name: String) -> String { "is unknown; did you mean \"\(name)\"?" }
+
 /// Variants of the name with other case, other separators, singular or plural, and typos.
 private func mistyped(_ name: String) -> [String] {
     let words = name.split(separator: "_")
@@ -89,63 +91,14 @@ extension String {
 @Test(arguments: calls)
 private func aFieldThatIsNearlyAKnownOneIsNamed(_ call: Call) throws {
     var client = Client()
-    #expect(
-        try client.refusal(
-            call.method, call.path, headers: keyed,
-            call.body.replacing(",@", with: #","x":{"note":[1]},"comment":"c""#)) == nil)
     for field in call.fields {
         for name in mistyped(field) {
             let body = call.body.replacing("@", with: "\"\(name)\":null")
             let refusal = try client.refusal(call.method, call.path, headers: keyed, body)
             #expect(refusal?.status == 400, "\(name)")
             #expect(
-                refusal?.advice == ["is unknown; use \(field)"], "\(name): \(refusal?.body ?? "")")
+                refusal?.advice == [advice(field)], "\(name): \(refusal?.body ?? "")")
             #expect(refusal?.blamed.first?.hasSuffix(name) == true, "\(name)")
-        }
-    }
-}
-
-/// Fields of other versions, and fields of answers that a client may send back.
-@Test func fieldsOfOtherVersionsAreIgnored() throws {
-    var client = Client()
-    let names: [(Int, [String])] = [
-        (
-            0,
-            [
-                "refunds", "event_id", "revision", "pick", "created_at", "amounts", "waiting_room",
-                "user_id", "seats", "hold_id",
-            ]
-        ),
-        (2, ["venue_id", "layout_hash", "standing"]), (3, ["price", "seats"]),
-        (4, ["accessible", "standing", "name"]),
-        (
-            5,
-            [
-                "quantity", "sections", "price_max", "together", "accessible", "order_id",
-                "hold_id", "event_id",
-                "status", "created_at", "expires_at", "amount", "currency", "revision",
-            ]
-        ),
-        (6, ["seat_ids"]),
-        (
-            7,
-            ["method", "payment_id", "seconds"]
-        ),
-        (8, ["revision", "event_id"]),
-        (
-            9,
-            [
-                "cluster_id", "role", "term", "leader_id", "leader_url", "commit_index",
-                "applied_index", "members", "state_digest", "shards", "founder",
-            ]
-        ),
-    ]
-    for (callIndex, names) in names {
-        let call = calls[callIndex]
-        for name in names {
-            let body = call.body.replacing("@", with: "\"\(name)\":1")
-            let refusal = try client.refusal(call.method, call.path, headers: keyed, body)
-            #expect(refusal == nil, "\(call) \(name): \(refusal?.body ?? "")")
         }
     }
 }
@@ -163,7 +116,7 @@ private func aFieldThatIsNearlyAKnownOneIsNamed(_ call: Call) throws {
         let refusal = try client.refusal("GET", target)
         #expect(refusal?.status == 400, "\(target)")
         #expect(
-            refusal?.advice == ["is unknown; use \(known)"], "\(target): \(refusal?.body ?? "")")
+            refusal?.advice == [advice(known)], "\(target): \(refusal?.body ?? "")")
     }
     for ignored in ["_=1", "t=1", "utm_source=x", "after=x", "status=x", "user_id=u", "page=2"] {
         #expect(try client.refusal("GET", "/events?" + ignored) == nil, "\(ignored)")

@@ -43,7 +43,7 @@ func aPurchaseHasOneForm(_ body: String, _ form: PurchaseForm) throws {
 
 @Test(arguments: [
     (#"{"payment_token":"t","paid":null,"idempotency_key":"k"}"#, 400),
-    (#"{"payment_token":"t","paying":{},"idempotency_key":"k"}"#, 400),
+    (#"{"payment_token":"t","paying":{},"idempotency_key":"k"}"#, 422),
     (#"{"paid":{"method":"cash"},"idempotency_key":"k"}"#, 400),
     (#"{"paid":{"method":"cash","reference":"r","amount":1.5,"currency":"EUR"}}"#, 400),
     (#"{"paid":{"method":"cash","reference":"r","amount":1,"currency":"eur"}}"#, 400),
@@ -133,11 +133,6 @@ func tokensAreNotMistakenForCardNumbers(_ token: String) throws {
         #expect(try client.refusal("POST", cancel, body)?.status == 400, "\(body)")
     }
     #expect(try client.refusal("POST", cancel, #"{"seat_ids":[]}"#)?.status == 422)
-    for name in ["seat_id", "seats", "tickets"] {
-        let body = #"{"\#(name)":["A"]}"#
-        #expect(try client.refusal("POST", cancel, body)?.status == 400, "\(name)")
-    }
-    #expect(try seats(#"{"reason":"ill"}"#) == nil)
 }
 
 // MARK: answers

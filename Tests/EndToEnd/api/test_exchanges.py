@@ -164,7 +164,7 @@ def test_reissue_replaces_the_link_and_the_codes(office):
     path = f"/orders/{old['order_id']}/reissue"
     new, again = (office.cluster.client().call("POST", path, {}, key="k").json for _ in range(2))
     assert new == again and new["exchange"]["reissued"]
-    named = {"holder": "Bob"}
+    named = {"holder": {"name": "Bob"}}
     assert status(lambda: office.cluster.client().call("POST", path, named, key="k")) == 422
     assert (fares(new), new["payment"]) == (fares(old), old["payment"])
     codes = [ticket["code"] for order in (old, new) for ticket in order["tickets"]]

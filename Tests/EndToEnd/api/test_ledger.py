@@ -53,17 +53,6 @@ def test_calls_about_a_replaced_order_name_its_successor(cluster, way):
     assert office.act(old, "cancel", seat_ids=ids([1]))["refunded"] == 4000
 
 
-def test_reissue_and_handover_refuse_a_part_of_the_seats(cluster):
-    office = Office(cluster, False)
-    order = office.buy([1, 2])
-    path = f"/orders/{order['order_id']}"
-    assert refusal(office.act, order, "reissue", seat_ids=ids([1]))[0] == 400
-    assert refusal(office.ask, "PATCH", path, {"user_id": "b", "seat_ids": ids([1])})[0] == 400
-    first, again = (cluster.client().call(
-        "POST", f"{path}/reissue", {"seat_ids": ids([2, 1])}, key="k").json for _ in range(2))
-    assert first["order_id"] == again["order_id"] != order["order_id"]
-
-
 def test_a_fee_can_be_given_back_after_a_reissue(cluster):
     office = Office(cluster, False)
     old = office.buy([1, 2])

@@ -81,9 +81,6 @@ def test_totals_and_filters_follow_a_sale(cluster):
     assert ids(cluster, f"/ledger/owed?event_id={event}") == [first]
     tickets = cluster.ask("GET", f"{path}/admissions/list?order_id={third}")["data"]
     assert [ticket["seat_id"] for ticket in tickets] == ["S-A-3"]
-    # An older program may use the parameter for an id of its own.
-    answer = cluster.client().call("GET", f"{path}/orders?order_id=17")
-    assert len(answer.json["data"]) == 3 and "order_id" in answer.headers["holdfast-warning"]
 
 
 @pytest.mark.slow

@@ -169,15 +169,6 @@ def test_only_its_seller_exchanges_an_order_for_the_sellers_type(tills, event):
     assert first.call("PATCH", path, school).json["amount"] == -1100
 
 
-@pytest.mark.parametrize(("mark", "status"), [
-    ({"sellers_only": "true"}, 400), ({"sellers_only": "yes"}, 400), ({"sellers_only": 1}, 400),
-    ({"seller_only": True}, 400), ({"sellersOnly": True}, 400),
-    ({"sellers_only": "staff"}, 200), ({"sellersOnly": False}, 200)])
-def test_a_misspelt_mark_puts_no_type_on_public_sale(cluster, event, mark, status):
-    change = {"name": "Gala", "ticket_types": [TYPES[0], {"id": "free", "name": "Free"} | mark]}
-    assert call(cluster, cluster.key, "PATCH", f"/events/{event}", change)[0] == status
-
-
 def test_reservation_follows_its_show_through_a_restart(cluster, tills, event):
     till, path = tills[0], f"/events/{event}"
     held = hold(till, event)

@@ -91,8 +91,7 @@ def test_an_invalid_list_of_categories_changes_nothing(cluster, tmp_path):
         [{"name": str(price), "price": price} for price in range(33)], "VIP",
     ):
         assert refusal(cluster.ask, "PATCH", path, {"price_categories": names}) in (400, 422)
-        changed = cluster.ask("PATCH", path, {"price_categories": names, "name": "Hamlet"})
-        assert changed["price_categories"] == NAMES
+    assert cluster.ask("PATCH", path, {"name": "Hamlet"})["price_categories"] == NAMES
     assert cluster.ask("PATCH", path, {"price_categories": None})["price_categories"] == []
 
 

@@ -48,7 +48,7 @@ def shape(schema: Part) -> str:
     words += [kinds] if isinstance(kinds, str) else kinds
     words += [keyword for keyword in ("enum", "title") if keyword in schema]
     for keyword in ("items", "additionalProperties", "oneOf", "anyOf", "allOf"):
-        if (inner := schema.get(keyword)) not in (None, True):
+        if (inner := schema.get(keyword)) not in (None, True, False):
             parts = inner if isinstance(inner, list) else [inner]
             words.append(f"{keyword}({', '.join(map(shape, parts))})")
     return " ".join(filter(None, words))
@@ -133,9 +133,10 @@ def test_every_answer_and_webhook_has_room_for_new_words_and_fields(document: Pa
             texts.append(reached[name])
     assert len(reached) > 100
     assert [name for name, text in reached.items() if '"enum":' in text] == []
+    # An object that only requests have takes no other fields.
     objects = {name: one.get("items", one) for name, one in all_fields(document)}
-    assert [name for name, one in objects.items()
-            if "properties" in one and one.get("additionalProperties") is not True] == []
+    assert [name for name, one in objects.items() if "properties" in one
+            and one.get("additionalProperties") != (name.split(".")[0] in reached)] == []
 
 
 def test_every_type_of_change_is_a_webhook(document: Part) -> None:

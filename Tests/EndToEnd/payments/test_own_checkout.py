@@ -148,9 +148,6 @@ def test_a_hold_that_changed_on_another_device_is_not_charged(own):
     status, problem, _ = commit(own, "seller", held, paying={}, expected_amount=400)
     assert (status, problem["code"], problem["amount"]) == (409, "amount_changed", 1000)
     assert commit(own, "seller", held, paying={}, expected_amount=1000)[0] == 202
-    status, _, headers = commit(own, "seller", held, paying={}, expected_amount="10.00")
-    assert status == 202
-    assert 'ignored field "expected_amount"' in headers["Holdfast-Warning"]
 
 
 def test_below_level_12_an_expected_amount_is_ignored_or_refused_by_name(simulated):

@@ -209,9 +209,6 @@ final class MemoryNode {
         while case .unfinished(let rest) = reply.answer {
             reply = ask(incoming.attributed(.read(rest, incoming.consistency)))
         }
-        if let again = incoming.requestToDecodeAgain(after: reply.answer) {
-            return try respond(to: again, body)
-        }
         while true {
             switch renderer.respond(to: incoming, with: reply, at: now.monotonic) {
             case .respond(let response): return response

@@ -51,10 +51,8 @@ extension SetAllotment: RequestBody {
         fields.removable("code", &code, .id)
         fields.removable("opens_at", &opensAt, .time)
         fields.removable("closes_at", &closesAt, .time)
-        fields.ignoringIfInvalid {
-            $0.removable(
-                "then", &afterClosing, .choice([("public", AllotmentEnd.public)], "must be public"))
-        }
+        fields.removable(
+            "then", &afterClosing, .choice([("public", AllotmentEnd.public)], "must be public"))
     }
 }
 

@@ -32,7 +32,7 @@ private struct PlanText: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("text", &text, .text(.string.withExample("Row,Seat\nA,1-20")))
-        fields.ignoringIfInvalid { $0.nullable("event", &event, .object(.init(), .draftPrices)) }
+        fields.nullable("event", &event, .object(.init(), .draftPrices))
     }
 
     func file() throws(Problem) -> PlanFile {

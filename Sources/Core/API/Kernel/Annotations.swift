@@ -4,8 +4,7 @@ import NodeCore
 import Primitives
 
 /// Reads the annotations of a hold or an order from a request's body: the shop's `reference`, its
-/// `metadata`, and the `holder` of the tickets. Earlier versions ignored these fields, and shops
-/// sent them in many shapes. So every shape that can be stored without loss is accepted.
+/// `metadata`, and the `holder` of the tickets.
 ///
 /// Each property is nil if its field was omitted, and `.some(nil)` if it was `null`.
 struct AnnotationFields {
@@ -13,25 +12,18 @@ struct AnnotationFields {
     private var metadata: [MetadataEntry]??
     private var holder: HolderBody??
 
-    /// - Parameter isChange: whether the request changes existing annotations. If so, an invalid
-    ///   email address makes the whole holder invalid, because the name alone would replace a
-    ///   holder that has a good address.
-    mutating func visit(_ fields: inout BodyReader, isChange: Bool = false) {
-        fields.ignoringIfInvalid {
-            $0.removable("reference", &reference, ReferenceKind())
-            $0.removable("metadata", &metadata, MetadataKind())
-            $0.removable("holder", &holder, HolderKind(isChange: isChange))
-        }
+    mutating func visit(_ fields: inout BodyReader) {
+        fields.removable("reference", &reference, .idOrEmpty)
+        fields.removable("metadata", &metadata, MetadataKind())
+        visitHolder(&fields)
     }
 
     /// Visits only `holder`, for a route that takes no other annotation.
-    mutating func visitHolder(_ fields: inout BodyReader, isChange: Bool = false) {
-        fields.removable("holder", &holder, HolderKind(isChange: isChange))
+    mutating func visitHolder(_ fields: inout BodyReader) {
+        fields.removable("holder", &holder, .object(HolderBody(), .holder))
     }
 
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
-    /// Whether the holder's email address was invalid, and was dropped with a warning.
-    var hadInvalidEmail: Bool { holder??.hadInvalidEmail == true }
 
     /// The annotations of a `PATCH`, in which `null` removes a field. Nil if none was sent.
     var change: Annotations? {
@@ -47,32 +39,6 @@ struct AnnotationFields {
         guard areGiven else { return nil }
         let annotations = Annotations().changed(by: change)
         return annotations.isEmpty ? nil : annotations
-    }
-}
-
-/// A string, or an integer, which is stored as a string.
-private struct ReferenceKind: FieldKind {
-    var schema: Schema { .text(bytesMin: 0) }
-
-    func read(_ body: inout BodyReader) throws(JSONError) -> String {
-        if try !body.json.isAtString(), case .integer(let number) = try body.peek() {
-            try body.json.skipValue()
-            return "\(number)"
-        }
-        return try IDKind.idOrEmpty.read(&body)
-    }
-}
-
-/// An object, or a string that is the holder's name.
-private struct HolderKind: FieldKind {
-    let isChange: Bool
-    var schema: Schema { .named(.holder) }
-
-    func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
-        if try body.json.isAtString() { return HolderBody(name: try HolderNameKind().read(&body)) }
-        var holder = try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
-        holder.checkAddress(&body, isChange: isChange)
-        return holder
     }
 }
 
@@ -162,63 +128,30 @@ private struct HolderBody: RequestBody {
     var name: String?
     var email: String?
     var language: String?
-    var hadInvalidEmail = false
 
     private static let emailSchema = Schema.text(bytesMin: 0, bytesMax: EmailAddress.bytesMax)
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &name, HolderNameKind())
         fields.nullable("email", &email, .text(Self.emailSchema))
-        fields.ignoringIfInvalid { $0.nullable("language", &language, LanguageKind()) }
+        fields.nullable("language", &language, LanguageKind())
     }
 
     var holder: TicketHolder {
         TicketHolder(name: name?.visible.nilIfEmpty, email: email, language: language)
     }
 
-    /// Drops an invalid email address with a warning, and keeps the rest of the holder. In two
-    /// cases, the whole holder is rejected instead: if it has no name, because nothing would be
-    /// left, and if it changes an existing holder, whose good address would be lost. Neither
-    /// applies to an address that earlier versions accepted.
-    mutating func checkAddress(_ body: inout BodyReader, isChange: Bool) {
+    /// A blank address counts as none, because a form that was left empty sends one.
+    mutating func check() throws(Problem) {
         guard let typed = email else { return }
         email = EmailAddress(typed)?.text
-        // Nothing more to do if the address is valid or blank.
-        guard email == nil, var text = typed.normalized.nilIfEmpty else { return }
-        let problem = Problem.invalid(
-            "holder.email", "must be an email address, such as name@example.com")
-        let wasAccepted =
-            text.isPrintable(bytesMax: EmailAddress.bytesMax)
-            && text.withUTF8(Self.passesOldAddressRule)
-        let mayDropAddress = wasAccepted || (holder.name != nil && !isChange)
-        guard mayDropAddress else { return body.reject(problem) }
-        hadInvalidEmail = true
-        body.ignored.addInvalid("email", problem, wasAccepted: wasAccepted)
-    }
-
-    /// Whether earlier versions accepted this address: a name, one `@`, and two or more labels
-    /// between dots.
-    private static func passesOldAddressRule(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
-        var isInDomain = false
-        var hasDot = false
-        var isPartEmpty = true
-        for byte in text {
-            switch Unicode.Scalar(byte) {
-            case "@" where !isInDomain, "." where isInDomain:
-                if isPartEmpty { return false }
-                hasDot = isInDomain
-                isInDomain = true
-                isPartEmpty = true
-            case "@", " ", "<", ">", ",", ";": return false
-            default: isPartEmpty = false
-            }
-        }
-        return hasDot && !isPartEmpty
+        guard email == nil, !typed.normalized.isEmpty else { return }
+        throw .invalid("holder.email", "must be an email address, such as name@example.com")
     }
 }
 
 extension NamedSchema {
-    static let holder = NamedSchema("Holder") { _ in HolderBody().schema }
+    static let holder = NamedSchema("Holder") { _ in HolderBody().sharedSchema }
 
     static let shownHolder = ResponseBody<TicketHolder>(holder.name) { holder, fields in
         fields.optional("name", holder?.name)

@@ -24,16 +24,7 @@ extension RouteGroup {
                 let seconds = try query.integer("wait_seconds", QueryParameters.waits) ?? 0
                 request.incoming.changesWait = .seconds(Int64(seconds))
                 let group = request.configuration.group
-                var after = try query.text("after")
-                // Accept `cursor` instead of `after` too, because all other lists use that name.
-                let lacksAfter = after == nil || after == ""
-                if lacksAfter, let cursor = try? query.text("cursor"),
-                    FeedCursor.position(cursor, in: group) != nil
-                {
-                    after = cursor
-                    request.hasFeedCursor = true
-                }
-                return try request.read(.changes(try query.feedQuery(after, in: group)), query)
+                return try request.read(.changes(try query.feedQuery(in: group)), query)
             }
         ],
         documents: [.change, .changePage, .webhookMessage, .webhookNotice])
@@ -46,20 +37,23 @@ extension QueryParameters {
     func feedLimit() throws(Problem) -> Int { try limit(Self.pageSizes) ?? 100 }
 
     /// Builds the read from `after`, which is a cursor, `latest`, or missing for the oldest change.
-    func feedQuery(_ after: String?, in group: GroupID) throws(Problem) -> FeedQuery {
+    /// The parameter `cursor` may stand in for `after`.
+    fileprivate func feedQuery(in group: GroupID) throws(Problem) -> FeedQuery {
+        let (after, cursor) = (try position("after"), try position("cursor"))
+        if let after, let cursor, after != cursor { throw .invalid("cursor", "differs from after") }
         let limit = try feedLimit()
         // `rewind=restore` asks for no changes, only for the cursor from which to continue after
         // the cluster was restored from a backup.
-        let rewinds = try text("rewind") == "restore"
-        switch after {
+        let rewinds = try has("rewind", "restore")
+        switch after ?? cursor {
         case nil where rewinds, "latest"? where rewinds:
             return FeedQuery(start: .restored(from: nil), limit: limit)
-        case nil, ""?: return FeedQuery(start: .oldest, limit: limit)
+        case nil: return FeedQuery(start: .oldest, limit: limit)
         case "latest"?: return FeedQuery(start: .latest, limit: limit)
         case let text?:
             guard let position = FeedCursor.position(text, in: group) else {
                 throw .invalid(
-                    "after",
+                    after == nil ? "cursor" : "after",
                     "must be latest, or a next or cursor value from this group's earlier responses")
             }
             return FeedQuery(

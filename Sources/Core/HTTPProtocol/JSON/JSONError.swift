@@ -24,8 +24,8 @@ package struct JSONError: Error, Hashable, Sendable {
         case missing
         /// A field that is read occurs twice. Two readers could use different ones.
         case duplicate
-        /// An unknown field whose name is similar to a known one.
-        case misspelt(known: String)
+        /// A field that the object must not have, with the message that says why.
+        case unwanted(String)
         case tooManyElements(countMax: Int)
     }
 
@@ -57,7 +57,7 @@ package struct JSONError: Error, Hashable, Sendable {
         case .outOfRange(let range): "must be from \(range.lowerBound) to \(range.upperBound)"
         case .missing: "is missing"
         case .duplicate: "is given twice"
-        case .misspelt(let known): "is unknown; use \(known)"
+        case .unwanted(let message): message
         case .tooManyElements(let countMax): "must have at most \(countMax) elements"
         }
     }

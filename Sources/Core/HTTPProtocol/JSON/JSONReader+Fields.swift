@@ -1,6 +1,6 @@
 package import Primitives
 
-/// Helpers for reading an object's fields: they reject duplicate, missing and misspelt ones.
+/// Helpers for reading an object's fields: they reject duplicate, missing and unknown ones.
 extension JSONReader {
     /// Reads a string into a variable that must still be nil. Otherwise the field is a `duplicate`.
     package mutating func read(into field: inout String?) throws(JSONError) {
@@ -62,15 +62,15 @@ extension JSONReader {
         return false
     }
 
-    /// Skips the value of an unknown key. A key that is similar to a known one is an error, because
-    /// it is probably misspelt, and ignoring it would lose data.
-    package mutating func skipValue(
-        of key: JSONKey, besides known: [StaticString]
-    ) throws(JSONError) {
-        if let name = similarName(to: key.text, among: known) {
-            throw error(.misspelt(known: "\(name)"), at: position)
-        }
-        try skipValue()
+    /// The error for the key that was just read, if the object must not have that field. If the
+    /// rest of the text isn't JSON, that error comes first, because a wrong quote makes up keys.
+    package func unwanted(_ message: String) -> JSONError {
+        var whole = JSONReader(bytes)
+        do {
+            try whole.skipValue()
+            try whole.finish()
+        } catch { return error }
+        return error(.unwanted(message), at: position)
     }
 
     /// Throws `duplicate` if the field already has a value, because the key that was just read then

@@ -105,9 +105,6 @@ package struct JSONReader {
         guard position == bytes.count else { throw malformed(.trailingBytes) }
     }
 
-    /// Whether the next value is a string. It stays unread.
-    package mutating func isAtString() throws(JSONError) -> Bool { try startValue() == ASCII.quote }
-
     /// Skips to the next value, records its start, and returns its first byte.
     mutating func startValue() throws(JSONError) -> UInt8 {
         try skipBlanks()

@@ -26,7 +26,7 @@ package struct QueryError: Error, Hashable, Sendable {
         case .coding(.invalidUTF8): "is not UTF-8"
         case .coding(.nul): "contains a NUL character"
         case .repeated: "is given more than once"
-        case .misspelt(let known): "is unknown; use \(known)"
+        case .misspelt(let known): "is unknown; did you mean \"\(known)\"?"
         }
     }
 }

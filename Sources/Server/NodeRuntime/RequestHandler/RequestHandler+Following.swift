@@ -21,15 +21,6 @@ extension RequestHandler {
     func continueRequest(_ request: PendingRequest, after answer: Answer) -> Handling {
         if continueList(request, after: answer) == .handled { return .handled }
         if continueWithKeys(request, after: answer) == .handled { return .handled }
-        // Some requests can be decoded in full only with a fact from the core, such as whether a
-        // field of the body must be ignored. If this answer has only supplied that fact, nothing
-        // has changed, and the request starts over.
-        if let incoming = request.incoming.requestToDecodeAgain(after: answer) {
-            take(
-                incoming, request.body, from: request.origin, since: request.startedAt,
-                isRepeated: true)
-            return .handled
-        }
         switch answer {
         // If a seller reports the same payment with another reference, add a warning to the answer,
         // because the buyer may have paid twice.

@@ -14,7 +14,7 @@ extension ClusterTests {
                     let body = #"{"name":"gate","role":"\#(role)","event_id":"\#(event)"}"#
                     return try globe.ask(.post("/keys", body))
                 }
-                try issue("seller", next).expect(400)
+                try issue("seller", next).expect(422)
                 try issue("door", "evt_1").expect(400)
                 try issue("door", rose.event).expect(404)
                 let key = try #require(try issue("door", next)["key"]?.text)

@@ -54,10 +54,8 @@ extension ClusterTests {
                 #expect(removed["metadata"] == nil && removed["holder"] != nil)
                 let loose = try cluster.expect(
                     200, .patch, path,
-                    #"{"reference":17,"holder":"N","metadata":{"a":1.5,"b":true,"c":null}}"#)
-                let stored =
-                    #""reference":"17","metadata":{"a":"1.5","b":"true"},"holder":{"name":"N"}"#
-                #expect(loose.text.contains(stored))
+                    #"{"metadata":{"a":1.5,"b":true,"c":null}}"#)
+                #expect(loose.text.contains(#""metadata":{"a":"1.5","b":"true"}"#))
                 let empty = #"{"reference":"R","metadata":[],"holder":{"name":"","email":""}}"#
                 #expect(try cluster.expect(200, .patch, path, empty)["holder"] == nil)
                 let many = (0...20).map { #""k\#($0)":"v""# }.joined(separator: ",")

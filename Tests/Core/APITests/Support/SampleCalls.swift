@@ -75,9 +75,6 @@ struct OpenCall: Sendable, CustomTestStringConvertible {
     static let orderChange = OpenCall(
         method: "PATCH", path: "/orders/\(Sample.orderText)", fields: #""user_id":"v","#)
     static let cancel = OpenCall(method: "POST", path: orderChange.path + "/cancel")
-    static let venue = OpenCall(
-        method: "POST", path: "/venues",
-        fields: #""name":"N","sections":[{"id":"P","name":"P","standing":5}],"#)
     static let event = OpenCall(
         method: "POST", path: "/events",
         fields: #""name":"N","venue_id":"\#(Sample.venueText)","currency":"EUR","#
@@ -90,19 +87,11 @@ struct OpenCall: Sendable, CustomTestStringConvertible {
     static let key = OpenCall(
         method: "POST", path: "/keys", fields: #""name":"n","role":"seller","#)
 
-    func body(_ more: String) -> [UInt8] { Array("{\(fields)\(more)}".utf8) }
-
-    func decode(_ more: String, prefer: [String] = []) throws -> (Incoming, Decision) {
+    /// Nil if the request is accepted with these further fields.
+    func refusal(_ more: String) throws -> Received? {
         var client = Client()
-        let headers = [("Idempotency-Key", "k")] + prefer.map { ("Prefer", $0) }
-        return try client.decode(method, path, headers: headers, body: body(more))
-    }
-
-    /// The refusal, or else a bare 200 with the headers that every answer to this request has.
-    func answer(_ more: String, prefer: [String] = []) throws -> Received {
-        let (incoming, decision) = try decode(more, prefer: prefer)
-        if case .respond(let response) = decision { return try Client.receive(response) }
-        return try Client.receive(incoming.response(.ok) { _ in })
+        return try client.refusal(
+            method, path, headers: [("Idempotency-Key", "k")], "{\(fields)\(more)}")
     }
 }
 

@@ -66,7 +66,7 @@ private func settings(_ body: String) throws -> SetQueue? {
 ])
 func invalidWaitingRoomSettingsAreRefused(_ body: String, _ status: Int, _ field: String) throws {
     var client = Client()
-    let refused = try client.refusal("PUT", queue, headers: [("Prefer", "handling=strict")], body)
+    let refused = try client.refusal("PUT", queue, body)
     #expect(refused?.status == status, "\(body)")
     #expect(refused?.blamed == [field], "\(body)")
 }

@@ -2,7 +2,6 @@
 
 import base64
 import re
-import uuid
 from urllib.parse import quote
 
 import pytest
@@ -23,9 +22,9 @@ FIT = [
     ("o'n+a.b.c.d.e.f.g@x_y.example", None, None, None),
     ("x" * 242 + "@example.org", None, None, None),
 ]
-FORMERLY_FIT = ["a(b)@example.org", '"a"@example.org', "-a@example.org", "|a@example.org",
-                "a@[127.0.0.1]", "=?a@example.org", "a@example.org?subject=x", "a@-x.example"]
-UNFIT = ["ann", "a@example", "a b@example.org", "a@b@example.org", "a@example.org.", "@example.org",
+UNFIT = ["a(b)@example.org", '"a"@example.org', "-a@example.org", "|a@example.org",
+         "a@[127.0.0.1]", "=?a@example.org", "a@example.org?subject=x", "a@-x.example",
+         "ann", "a@example", "a b@example.org", "a@b@example.org", "a@example.org.", "@example.org",
          "a@example.org\nBcc: b@example.org", "a\x90@example.org", "ö" * 122 + "@example.org"]
 CURRENCIES = dict.fromkeys(["en-US", "de", "fr", "es", "it"], "EUR GBP KWD") | {
     "en-GB": "GBP USD", "en-AU": "AUD", "en-CA": "CAD", "en-IE": "USD", "en-IN": "INR",
@@ -97,7 +96,7 @@ def test_the_mail_writes_seats_money_and_times_as_the_web_ticket_does(browser, g
 
 def test_the_pages_have_the_apis_rule_for_addresses(browser, cluster):
     wanted = {typed: stored or typed for typed, stored, *_ in FIT}
-    wanted |= dict.fromkeys(FORMERLY_FIT + UNFIT)
+    wanted |= dict.fromkeys(UNFIT)
     with browser.new_page() as page:
         page.goto(f"{cluster.url}/healthz")
         verdicts = page.evaluate(
@@ -120,31 +119,9 @@ def test_a_fit_address_gets_mail_and_is_found_in_any_spelling(globe):
     assert sorted(re.search("(?m)^To: (.*)", text)[1] for text in texts) == sorted(wanted)
 
 
-def test_an_unfit_address_is_left_out_and_the_name_stays(globe):
-    def hold(address, **headers):
-        return globe.cluster.client().call("POST", f"/events/{globe.hamlet}/reservations", {
-            "client_reservation_id": "c", "user_id": uuid.uuid4().hex,
-            "seat_ids": [next(globe.seats)], "holder": {"name": "Ann", "email": address},
-        }, headers=headers)
-
-    answers = [hold(address) for address in UNFIT]
-    for answer in answers + [hold(address, Prefer="handling=strict") for address in FORMERLY_FIT]:
-        assert answer.json["holder"] == {"name": "Ann"}
-        assert answer.headers["holdfast-warning"].startswith('ignored field "holder.email"')
-    with pytest.raises(Problem, match=r"holder\.email"):
-        hold("ann", Prefer="handling=strict")
-
-
-@pytest.mark.parametrize("name", ["Ann", "Bob"])
-def test_a_typing_error_keeps_a_good_address_only_for_the_same_name(globe, name):
-    good = {"holder": {"name": "Ann", "email": "ann@example.org"}}
-    typo = {"holder": {"name": name, "email": "me@example"}}
-    hold = globe.ask("POST", f"/events/{globe.hamlet}/reservations", good | {
-        "client_reservation_id": "c", "user_id": "u", "seat_ids": [next(globe.seats)]})
-    cash = {"method": "cash", "reference": "R", "amount": hold["amount"], "currency": "EUR"}
-    order = globe.ask("POST", f"/reservations/{hold['hold_id']}/commit", typo | {"paid": cash})
-    assert order["holder"] == (good["holder"] if name == "Ann" else {"name": name})
-    with pytest.raises(Problem, match=r"holder\.email"):
-        globe.ask("PATCH", f"/orders/{order['order_id']}", typo)
-    with pytest.raises(Problem, match=r"holder\.email"):
-        globe.act(order, "reissue", **typo)
+def test_an_unfit_address_is_refused(globe):
+    hold = {"client_reservation_id": "c", "user_id": "u", "seat_ids": [next(globe.seats)]}
+    for address in UNFIT:
+        with pytest.raises(Problem, match=r"holder\.email"):
+            globe.ask("POST", f"/events/{globe.hamlet}/reservations",
+                      hold | {"holder": {"name": "Ann", "email": address}})

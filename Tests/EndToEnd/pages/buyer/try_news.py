@@ -127,8 +127,7 @@ def test_a_page_without_a_stream_learns_of_a_move(browser, cluster, event, place
     if place == "line":
         cluster.ask("PUT", f"/events/{event}/queue", {"state": "open", "rate_per_second": 1})
     if place == "presale":
-        cluster.ask("PUT", f"/events/{event}/allotments/club",
-                    {"seat_ids": ["STALLS-A-1"], "code": "FRIENDS-2031"})
+        cluster.ask("PUT", f"/events/{event}/allotments/club", {"code": "FRIENDS-2031"})
         address += "/presale/club/FRIENDS-2031"
     with visit(browser, "about:blank", refusals=[404, 429]) as page:
         page.clock.install()

@@ -53,7 +53,7 @@ extension RouteGroup {
                 let all = DoorRead.tickets(
                     fromSeat: try query.cursor(OffsetCursor.skipped) ?? 0,
                     limit: try query.limit(ticketCounts) ?? ticketCounts.upperBound)
-                let page = request.filter("order_id", query).map(DoorRead.ticketsOfOrder) ?? all
+                let page = try query.filter("order_id").map(DoorRead.ticketsOfOrder) ?? all
                 return try request.read(
                     .feature(.door(try request.id(.event), page)), query, byDefault: .linearizable)
             },
@@ -62,7 +62,8 @@ extension RouteGroup {
                 "Find a guest's tickets by name", [.read, .largeResponse],
                 query: [
                     DescribedParameter(
-                        "q", .anyText(bytesMax: QueryParameters.searchBytesMax)), .cursor,
+                        "q", .anyText(bytesMin: 1, bytesMax: QueryParameters.searchBytesMax)),
+                    .cursor,
                 ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
             ) { request, _ throws(Problem) in
                 // The response has tickets' codes, and a code is enough to get in. So a scanner's
@@ -75,7 +76,7 @@ extension RouteGroup {
                 let query = try request.query()
                 let search = try query.search()
                 let skipped = try query.cursor(OffsetCursor.skipped) ?? 0
-                // A text without words finds nobody, so all results are skipped.
+                // Without `q`, the search finds nobody, so all results are skipped.
                 let page = DoorRead.search(
                     OrderSearch(search.text), skipped: search.words.isEmpty ? .max : skipped)
                 return try request.read(
@@ -175,7 +176,13 @@ private struct AdmissionBody: RequestBody {
 
     mutating func check() throws(Problem) {
         guard let scans = batch else { return try single.check(in: "") }
-        guard single.code == nil else { throw .invalid("code", "can't be sent with admissions") }
+        let ofOneScan = [
+            ("code", single.code != nil), ("scan_id", single.id != nil),
+            ("admitted_at", single.admittedAt != nil),
+        ]
+        for (name, isSent) in ofOneScan where isSent {
+            throw .unprocessable(name, "can't be sent with admissions")
+        }
         guard scans.count <= AdmitGuests.scansMax else {
             throw Problem(
                 .limitExceeded, field: "admissions", "exceeds the limit of \(AdmitGuests.scansMax)")

@@ -236,7 +236,7 @@ extension NamedSchema {
                 """#
             )
         ]
-    ) { _ in DrawingBody().schema }
+    ) { _ in DrawingBody().sharedSchema }
 
-    static let shape = NamedSchema("Shape") { _ in ShapeFields().schema }
+    static let shape = NamedSchema("Shape") { _ in ShapeFields().sharedSchema }
 }

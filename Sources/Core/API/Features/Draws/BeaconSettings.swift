@@ -21,6 +21,14 @@ struct BeaconSettings {
         fields.optional("beacon", &object, .object(BeaconFields(), .beaconSettings))
         fields.optional("value", &topLevelValue, BeaconValueKind())
     }
+
+    /// - Parameter hasDraw: whether the request asks for a draw. Nil if it doesn't say.
+    func check(hasDraw: Bool?) throws(Problem) {
+        if let inner = object?.value, inner != value {
+            throw .unprocessable("value", "differs from beacon.value")
+        }
+        if hasDraw == false, named != nil { throw .unprocessable("beacon", "requires a draw") }
+    }
 }
 
 /// `"beacon": {"chain", "round"}`. The value is sent later, either in this object or beside it.

@@ -14,11 +14,11 @@ extension RouteGroup {
                 query: [.limit(QueryParameters.pageSizes), .cursor, .entryType],
                 answers: [.json(.ok, .logPage)]
             ) { request, _ throws(Problem) in
-                let query = try request.logQuery()
+                let query = try request.query()
                 let event: EventID = try request.id(.event)
                 let filter = EventLogFilter(
                     after: try query.cursor(CursorFormat.logEntry) ?? 0,
-                    action: request.loggedAction(in: query))
+                    action: try query.loggedAction())
                 let limit = try query.limit(QueryParameters.pageSizes) ?? 100
                 let page = FeatureRead.eventLog(event, filter, limit: limit)
                 return try request.read(.feature(page), query, byDefault: .linearizable)
@@ -37,27 +37,14 @@ extension DescribedParameter {
     fileprivate static let entryType = DescribedParameter("type", .oneOf(LoggedAction.self))
 }
 
-// The call was released without `type`, and ignored that parameter. So nothing about it is an
-// error, not even in strict handling.
-extension Request {
-    /// Unlike `query()`, this accepts names that look like a misspelt `type`.
-    fileprivate func logQuery() throws(Problem) -> QueryParameters {
-        let names = incoming.route.queryNames.filter { "\($0)" != "type" }
-        do { return try QueryParameters(incoming.head.query, known: names) } catch {
-            throw Problem(error)
-        }
-    }
-
-    /// The action that `type` names. An invalid value is ignored with a warning.
-    fileprivate mutating func loggedAction(in query: QueryParameters) -> LoggedAction? {
-        do throws(Problem) {
-            guard let name = try query.text("type") else { return nil }
-            if let action = LoggedAction(rawValue: name) { return action }
+extension QueryParameters {
+    /// The action that `type` names.
+    fileprivate func loggedAction() throws(Problem) -> LoggedAction? {
+        guard let name = try text("type") else { return nil }
+        guard let action = LoggedAction(rawValue: name) else {
             throw .invalid("type", "must be the type of an entry, such as queue.changed")
-        } catch {
-            incoming.decoding.ignored.addInvalid("type", error, wasAccepted: true)
-            return nil
         }
+        return action
     }
 }
 

@@ -72,13 +72,6 @@ private struct KeyBody: RequestBody {
     private var organization: String?
     private var expiresAt: WallTime?
     private var event: String?
-    /// The name of an unknown field that seems to restrict the key, such as `scope` or `ttl`.
-    private var unknownRestriction: String?
-
-    private static let restrictionWords: Set = [
-        "org", "organization", "organisation", "tenant", "expire", "expiry", "expiration", "ttl",
-        "until", "scope", "permission", "event", "venue", "readonly", "only",
-    ]
 
     mutating func visitFields(_ fields: inout BodyReader) {
         let roles = KeyRole.allCases.map { (name: $0.rawValue, value: $0) }
@@ -91,26 +84,10 @@ private struct KeyBody: RequestBody {
         fields.nullable("event_id", &event, .text(.id(EventID.self)))
     }
 
-    /// Remembers an unknown field that looks like a restriction, so that `check` rejects it. If it
-    /// were ignored, the key would allow more than its creator thinks, and what is done or read
-    /// with the key can't be undone.
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
-        guard
-            FieldName(field.name).has(anyOf: Self.restrictionWords)
-                || similarName(to: field.name, among: ["organization", "expires_at"]) != nil,
-            try field.value() != .null
-        else { return }
-        unknownRestriction = field.name
-    }
-
     func check() throws(Problem) {
-        if let unknownRestriction {
-            throw .invalid(
-                unknownRestriction, "is unknown; use role, organization, event_id or expires_at")
-        }
         guard let event else { return }
-        guard role == .door else { throw .invalid("event_id", "is only for the role door") }
         guard EventID(event) != nil else { throw .invalid("event_id", "must be an event's id") }
+        guard role == .door else { throw .unprocessable("event_id", "is only for the role door") }
     }
 
     /// Returns the command that stores the key. It has only the digest of the key's `text`.

@@ -66,9 +66,7 @@ private struct ShopBody: RequestBody {
         fields.nullable("logo_url", &shop.logoURL, .link)
         fields.nullable("color", &shop.color, .color)
         fields.nullable("email_required", &requiresEmail, .flag)
-        fields.ignoringIfInvalid {
-            $0.removable("language", &language, LanguageKind(name: "language"))
-        }
+        fields.removable("language", &language, LanguageKind(name: "language"))
     }
 }
 

@@ -23,14 +23,12 @@ struct QueueSettings: RequestBody {
             "active_max", &activeMax, IntegerKind(1...SetQueue.activeCounts.upperBound))
         fields.optional("session_seconds", &sessionSeconds, IntegerKind(SetQueue.sessionLengths))
         fields.optional("draw", &hasDraw, .flag)
-        fields.ignoringIfInvalid {
-            $0.optional("rejoin", &allowsRejoin, .flag)
-            beacon.visit(&$0)
-        }
+        fields.optional("rejoin", &allowsRejoin, .flag)
+        beacon.visit(&fields)
     }
 
-    /// Requires at least one setting.
     func check() throws(Problem) {
+        try beacon.check(hasDraw: hasDraw)
         guard state == nil, ratePerSecond == nil, activeMax == nil, sessionSeconds == nil,
             hasDraw == nil, allowsRejoin == nil, beacon.named == nil, beacon.value == nil
         else { return }
@@ -41,7 +39,7 @@ struct QueueSettings: RequestBody {
     ///   draw.
     func command(at event: EventID, _ secret: Digest256) -> SetQueue {
         // In the command, an `activeMax` of 0 means no limit. Naming a beacon (a public source of
-        // random values) implies a draw, unless the request says otherwise.
+        // random values) implies a draw.
         SetQueue(
             event: event, state: state, ratePerSecond: ratePerSecond,
             activeMax: activeMax.map { $0 ?? 0 }, sessionSeconds: sessionSeconds,

@@ -23,8 +23,8 @@ struct WishSettings: RequestBody {
         beacon.visit(&fields)
     }
 
-    /// Requires at least one setting.
     func check() throws(Problem) {
+        try beacon.check(hasDraw: order.map { $0 == .lot })
         guard state == nil, order == nil, offerSeconds == nil, beacon.named == nil,
             beacon.value == nil
         else { return }
@@ -53,13 +53,14 @@ struct WishBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.userID(&_user)
-        let blank = PickBody(seatsMax: pick.seatsMax, isOfWish: true)
+        let blank = PickBody(seatsMax: pick.seatsMax)
         fields.required("pick", &pick, .object(blank, .pick))
         fields.nullable("valid_until", &validUntil, .time)
-        fields.ignoringIfInvalid { annotations.visitHolder(&$0) }
+        annotations.visitHolder(&fields)
     }
 
     func check() throws(Problem) {
+        guard pick.priceMin == nil else { throw .invalid("pick.price_min", "is only for holds") }
         guard pick.sections?.count ?? 0 > MakeWish.sectionsMax else { return }
         throw Problem(
             .limitExceeded, field: "pick.sections", "exceeds the limit of \(MakeWish.sectionsMax)")

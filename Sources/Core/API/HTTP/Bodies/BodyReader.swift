@@ -4,23 +4,18 @@ import HTTPProtocol
 ///
 /// For each key in the JSON, the reader calls the body's `visitFields`, which lists all its fields
 /// with calls such as `fields.required("amount", &amount, …)`. The call whose name matches the key
-/// reads the value, and the other calls do nothing. If no call matches, the field is ignored with a
-/// warning. The same calls also produce the body's schema in `/openapi.json`.
+/// reads the value, and the other calls do nothing. If no call matches, the body is rejected. The same
+/// calls also produce the body's schema in `/openapi.json`.
 struct BodyReader {
     var json: JSONReader
     /// The problem with the first value that has the right JSON type but isn't allowed. It is
     /// reported only if the whole body can be read, because syntax and type errors come first.
     private(set) var firstProblem: Problem?
-    /// Like `firstProblem`, but it rejects the request even inside `ignoringIfInvalid`, because
-    /// ignoring the value would do harm.
-    var unignorableProblem: Problem?
-    var ignored: IgnoredFields
-    /// Whether an unknown name that resembles a known one is an error.
-    private var refusesMisspellings: Bool
     /// Whether the request's token names its user.
     var hasBuyer = false
-    /// Whether any field has been given a value.
-    private(set) var hasValue = false
+    /// The request's route, if it changes a stored object. A field that its answer shows, but that
+    /// the body doesn't take, gets a message of its own.
+    var changing: Route?
 
     /// The state of reading one JSON object.
     private struct Progress {
@@ -35,19 +30,14 @@ struct BodyReader {
         var requiredSeen: UInt64 = 0
         /// Whether the object ended without all its required fields.
         var isIncomplete = false
-        /// Whether the fields that are being visited are inside `ignoringIfInvalid`.
-        var isLenient = false
-        /// Whether the next value was left unread because it is invalid, although its field is
-        /// known.
-        var isInvalid = false
         /// Collects the names of all fields, once an unknown field was found.
-        var names: [(name: StaticString, isLenient: Bool)]?
+        var names: [StaticString]?
 
         // Returns whether the pending value belongs to the field with this name, and claims it if
         // so. Inlined, so that every other field costs only this check.
         @inline(__always) mutating func claim(_ name: StaticString) -> Bool {
             guard isValuePending else {
-                names?.append((name, isLenient))
+                names?.append(name)
                 return false
             }
             guard name ~= key.unsafelyUnwrapped else { return false }
@@ -69,36 +59,21 @@ struct BodyReader {
         return reader.described ?? []
     }
 
-    /// - Parameter ignored: the fields that an earlier reading of this body has ignored.
-    init(
-        _ bytes: [UInt8], refusesMisspellings: Bool = false,
-        ignored: IgnoredFields = IgnoredFields()
-    ) {
-        json = JSONReader(bytes)
-        self.refusesMisspellings = refusesMisspellings
-        self.ignored = ignored
-    }
+    init(_ bytes: [UInt8]) { json = JSONReader(bytes) }
 
     /// Reads the next value, which must be an object.
     mutating func readObject(into body: inout some RequestBody) throws(JSONError) {
         let outer = progress
         defer { progress = outer }
         progress = Progress()
-        var known: KnownNames?
         try json.beginObject()
         while let key = try json.nextKey() {
             progress.key = key
             progress.isValuePending = true
             progress.requiredIndex = 0
-            let ignoredBefore = ignored.count
             body.visitFields(&self)
             if let error { throw error }
-            if progress.isValuePending {
-                try ignore(key, of: &body, &known)
-            } else if ignored.count > ignoredBefore {
-                // The value had ignored fields inside it. Prefix their paths with this key.
-                ignored.nest(from: ignoredBefore, in: key.text)
-            }
+            if progress.isValuePending { throw refusal(of: key.text, in: &body) }
         }
         // If a required field's bit is missing, visit the fields once more, so that the first
         // missing one reports itself. An empty object needs that too, because its fields were never
@@ -113,44 +88,20 @@ struct BodyReader {
         if let error { throw error }
     }
 
-    /// The names of an object's fields: all of them, and those whose misspelling is an error.
-    private typealias KnownNames = (all: [StaticString], spellChecked: [StaticString])
-
-    /// Skips a value that no field has taken.
-    /// - Parameter known: made once for an object, because it may have thousands of unknown fields.
-    private mutating func ignore<Body: RequestBody>(
-        _ key: JSONKey, of body: inout Body, _ known: inout KnownNames?
-    ) throws(JSONError) {
-        let name = key.text
-        let field = IgnoredField(
-            name: name,
-            invalidValueProblem: progress.isInvalid ? ignored.invalidValueProblem(name) : nil,
-            reader: json)
-        if progress.isInvalid {
-            progress.isInvalid = false
-            try json.skipValue()
-        } else {
-            let names = known ?? names(of: &body)
-            known = names
-            // Skipping throws if the key looks like a misspelling of a known name. That check is
-            // left out for a field that the client may have copied from a response.
-            let isInAnswer = Body.answerFields.contains { $0 ~= key }
-            try json.skipValue(of: key, besides: isInAnswer ? [] : names.spellChecked)
-            ignored.addUnknown(name, of: Body.self, known: names.all)
-        }
-        try body.inspectIgnored(field)
-    }
-
-    /// Visits the body with no value pending, so that every field only records its name.
-    private mutating func names(of body: inout some RequestBody) -> KnownNames {
+    /// The error for a key that no field has taken.
+    @inline(never) private mutating func refusal(
+        of name: String, in body: inout some RequestBody
+    ) -> JSONError {
+        // With no value pending, every field only records its name.
         progress.isValuePending = false
         progress.requiredIndex = 0
         progress.names = []
         body.visitFields(&self)
-        let names = progress.names.take() ?? []
-        return (
-            names.map(\.name), names.filter { refusesMisspellings && !$0.isLenient }.map(\.name)
-        )
+        let known = progress.names ?? []
+        if changing?.showsField(name) == true, json.path == name {
+            return json.unwanted("can't be changed; this call takes only \(known.listed)")
+        }
+        return json.unwanted(UnknownName(name, among: known).message)
     }
 
     /// The next value, without reading it.
@@ -196,15 +147,6 @@ struct BodyReader {
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
-    /// Visits optional fields whose invalid values are ignored with a warning. Use it for every
-    /// field that is added to a released route, because a shop may already send a field of its own
-    /// under that name, and its requests must keep working.
-    @inline(__always) mutating func ignoringIfInvalid(_ visit: (inout Self) -> Void) {
-        progress.isLenient = true
-        visit(&self)
-        progress.isLenient = false
-    }
-
     @inline(never) private mutating func describe(
         _ name: StaticString, _ kind: any FieldKind, as field: (String, Schema) -> Schema.Field
     ) { described?.append(field("\(name)", kind.schema)) }
@@ -215,43 +157,11 @@ struct BodyReader {
             // If the key occurs twice, throw. `refuseDuplicate` takes the earlier value, and throws
             // unless that is nil, so any value will do.
             if !isFirst { try json.refuseDuplicate(true) }
-            if progress.isLenient { return readIfValid(kind) }
-            hasValue = true
             return try kind.read(&self)
         } catch {
             self.error = error
             return nil
         }
-    }
-
-    /// Reads the value with a copy of the reader. If the value is invalid, it stays unread, and is
-    /// then skipped like the value of an unknown field.
-    private mutating func readIfValid<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
-        let name = progress.key?.text ?? ""
-        // A field that was already found invalid, even in an earlier reading, stays ignored.
-        if ignored.invalidValueProblem(name) == nil {
-            var trial = self
-            trial.firstProblem = nil
-            trial.refusesMisspellings = false
-            defer { unignorableProblem = trial.unignorableProblem }
-            do {
-                let value = try kind.read(&trial)
-                if let problem = trial.firstProblem {
-                    ignored.addInvalid(name, problem)
-                } else {
-                    // The value is valid, so continue from where the copy has stopped.
-                    json = trial.json
-                    ignored = trial.ignored
-                    hasValue = true
-                    return value
-                }
-            } catch {
-                ignored.addInvalid(name, Problem(error))
-            }
-        }
-        progress.isValuePending = true
-        progress.isInvalid = true
-        return nil
     }
 
     /// Reads the next value if it is `null`. Also true after an error, so that the caller stops.

@@ -220,11 +220,7 @@ struct ObjectsKind<Element: RequestBody>: FieldKind {
         try body.json.beginArray()
         while try body.json.nextElement() {
             var element = empty
-            let ignoredBefore = body.ignored.count
             try body.readObject(into: &element)
-            if body.ignored.count > ignoredBefore {
-                body.ignored.nest(from: ignoredBefore, in: "[\(elements.count)]")
-            }
             elements.append(element)
         }
         return elements

@@ -12,7 +12,7 @@ extension Problem {
             self = .invalid(error.path, "must not contain a NUL character")
         case .malformed:
             self.init(.malformedRequest, "The body \(error.message).")
-        case .wrongType, .notAnInteger, .missing, .duplicate, .misspelt:
+        case .wrongType, .notAnInteger, .missing, .duplicate, .unwanted:
             // An empty path means the body itself.
             self =
                 error.path.isEmpty

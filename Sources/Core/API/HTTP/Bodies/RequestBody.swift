@@ -3,61 +3,40 @@ import Inventory
 import Primitives
 
 /// The JSON body of a request, or an object in it. `visitFields` is the only list of its fields.
-/// `BodyReader` uses that list to read them, to recognize unknown fields, and to make the body's
+/// `BodyReader` uses that list to read them, to reject unknown fields, and to make the body's
 /// schema in `/openapi.json`.
 protocol RequestBody {
     /// Names each field with the variable for its value, required fields first.
     mutating func visitFields(_ fields: inout BodyReader)
-
-    /// Fields of the route's response that look like misspellings of this body's fields. They
-    /// aren't rejected as such, because some clients send a response's fields back.
-    static var answerFields: [StaticString] { get }
-
-    /// Called for each field that is unknown or invalid, before it is ignored. If ignoring the
-    /// field would do harm, remember it here and throw in `check`.
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError)
 
     /// Checks rules that involve several fields.
     mutating func check() throws(Problem)
 }
 
 extension RequestBody {
-    static var answerFields: [StaticString] { [] }
-
-    func inspectIgnored(_ field: IgnoredField) throws(JSONError) {}
-
     func check() throws(Problem) {}
 
     /// Reads the values that a client has sent.
-    /// - Parameter isStrict: whether to refuse the fields that would otherwise be ignored.
-    mutating func read(
-        with reader: inout BodyReader, isStrict: @autoclosure () -> Bool
-    ) throws(Problem) {
+    mutating func read(with reader: inout BodyReader) throws(Problem) {
         do {
             try reader.readObject(into: &self)
             try reader.json.finish()
         } catch {
             throw Problem(error)
         }
-        if !reader.ignored.isEmpty, isStrict(), let refusal = reader.ignored.refusal {
-            throw refusal
-        }
-        if let problem = reader.firstProblem ?? reader.unignorableProblem { throw problem }
-        do { try check() } catch {
-            // If the only field that was sent is invalid, report that, not that a field is missing.
-            throw reader.hasValue ? error : reader.ignored.invalidValueProblem() ?? error
-        }
+        if let problem = reader.firstProblem { throw problem }
+        try check()
     }
 
-    /// Reads a body in strict handling, as a node does when a `holdfast` command sends it.
     mutating func read(_ bytes: [UInt8]) throws(Problem) {
         var reader = BodyReader(bytes)
-        try read(with: &reader, isStrict: true)
+        try read(with: &reader)
     }
 
-    var schema: Schema {
-        .object(BodyReader.describe(self))
-    }
+    var schema: Schema { .object(BodyReader.describe(self), allowsOthers: false) }
+
+    /// The schema of an object that answers have too, where later versions may add fields.
+    var sharedSchema: Schema { .object(BodyReader.describe(self)) }
 }
 
 extension ResourceID {

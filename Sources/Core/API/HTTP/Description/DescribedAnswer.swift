@@ -11,10 +11,13 @@ struct DescribedAnswer: Hashable, Sendable {
     var status: HTTPStatus
     /// Empty if there is no body.
     var contents: [Content]
+    /// The schemas of a JSON body's fields, by their names.
+    var fields: JSONValue?
 
     static func json(_ status: HTTPStatus, _ name: NamedSchema) -> DescribedAnswer {
         DescribedAnswer(
-            status: status, contents: [Content(type: "application/json", schema: .named(name))])
+            status: status, contents: [Content(type: "application/json", schema: .named(name))],
+            fields: name.answer?.value["properties"])
     }
 
     static func other(_ type: String, _ schema: Schema = .string) -> DescribedAnswer {
@@ -31,7 +34,8 @@ struct DescribedAnswer: Hashable, Sendable {
     /// The same answer, also available in another format.
     func or(_ type: String, _ schema: Schema = .string) -> DescribedAnswer {
         DescribedAnswer(
-            status: status, contents: contents + [Content(type: type, schema: schema)])
+            status: status, contents: contents + [Content(type: type, schema: schema)],
+            fields: fields)
     }
 }
 

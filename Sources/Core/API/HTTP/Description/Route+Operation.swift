@@ -151,7 +151,7 @@ extension Route {
     /// Every error that the route can answer with. For each status, a code occurs only once.
     func problems(_ configuration: APIConfiguration) -> [(status: HTTPStatus, code: ProblemCode)] {
         var codes: [ProblemCode] = [.malformedRequest, .targetTooLong]
-        if takesBody || !parameters.isEmpty { codes.append(.invalidField) }
+        if access != .open || takesBody || !parameters.isEmpty { codes.append(.invalidField) }
         if configuration.needsKey(for: self) || access == .buyer {
             codes.append(.unauthenticated)
         }

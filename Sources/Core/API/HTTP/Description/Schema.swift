@@ -152,13 +152,14 @@ extension Schema {
         Schema("object").with("additionalProperties", value.value)
     }
 
-    /// An object that may have other members too. JSON Schema assumes that anyway, but the clients
-    /// that OpenAPI Generator makes for Go and Java reject a new field unless the schema says so.
-    static func object(_ fields: [Field]) -> Schema {
+    /// - Parameter allowsOthers: whether the object may have other members too. JSON Schema assumes
+    ///   that anyway, but the clients that OpenAPI Generator makes for Go and Java reject a new
+    ///   field unless the schema says so.
+    static func object(_ fields: [Field], allowsOthers: Bool = true) -> Schema {
         let properties = fields.map { JSONValue.Member($0.name, $0.schema.value) }
         let required = fields.filter(\.isRequired).map { JSONValue.string($0.name) }
         let schema = Schema("object").with("properties", .object(properties))
-            .with("additionalProperties", .boolean(true))
+            .with("additionalProperties", .boolean(allowsOthers))
         return required.isEmpty ? schema : schema.with("required", .array(required))
     }
 

@@ -69,7 +69,7 @@ package struct Problem: Error, Hashable, Sendable {
 
     /// A problem with one field. `message` completes a sentence that begins with the field's name.
     init(_ code: ProblemCode, field: String, _ message: String) {
-        self.init(code, "\(field) \(message).")
+        self.init(code, "\(field) \(message)\(message.hasSuffix("?") ? "" : ".")")
         errors = [FieldError(field: field, message: message)]
     }
 

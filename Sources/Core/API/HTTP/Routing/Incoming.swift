@@ -17,14 +17,15 @@ package struct Incoming: Sendable {
         let secret: String?
         let parameter: SharedText
         let sharing: OriginSharing?
-        let decoding: DecodingState
+        /// The value of `Holdfast-Warning`.
+        let warning: HTTPHeaderValue?
         /// Only the request's handler changes this, and never while another thread has the request.
         @exclusivity(unchecked) nonisolated(unsafe) var timing = RequestTiming()
 
         init(
             _ route: Route, _ head: RequestHead, _ requestID: RequestTag, _ credential: Credential,
             _ parameter: SharedText, _ sharing: OriginSharing?, secret: String? = nil,
-            decoding: DecodingState = DecodingState()
+            warning: HTTPHeaderValue? = nil
         ) {
             self.route = route
             self.head = head
@@ -33,7 +34,7 @@ package struct Incoming: Sendable {
             self.secret = secret
             self.parameter = parameter
             self.sharing = sharing
-            self.decoding = decoding
+            self.warning = warning
         }
     }
 
@@ -97,18 +98,23 @@ package struct Incoming: Sendable {
     }
 
     /// Keeps a secret for the answer, so that the core never sees it.
-    mutating func keep(secret: String) { replaceCall(secret: secret, decoding: decoding) }
+    mutating func keep(secret: String) { replaceCall(secret: secret, warning: call.warning) }
 
-    var decoding: DecodingState {
-        get { call.decoding }
-        set { replaceCall(secret: secret, decoding: newValue) }
+    var hasWarning: Bool { call.warning != nil }
+
+    /// Returns the request with a warning for its answer, about a value that is probably a mistake.
+    /// - Parameter text: printable ASCII.
+    func warning(_ text: String) -> Incoming {
+        var incoming = self
+        incoming.replaceCall(secret: secret, warning: HTTPHeaderValue(text))
+        return incoming
     }
 
-    private mutating func replaceCall(secret: String?, decoding: DecodingState) {
+    private mutating func replaceCall(secret: String?, warning: HTTPHeaderValue?) {
         let timing = call.timing
         call = Call(
             route, head, requestID, call.credential, call.parameter, call.sharing, secret: secret,
-            decoding: decoding)
+            warning: warning)
         call.timing = timing
     }
 
@@ -119,9 +125,7 @@ package struct Incoming: Sendable {
 
     private func addCommonHeaders(to headers: inout HeaderBlock) {
         call.sharing?.addSharingHeaders(to: &headers)
-        if !call.decoding.ignored.isEmpty {
-            headers.add("Holdfast-Warning", decoding.ignored.warning)
-        }
+        if let warning = call.warning { headers.add("Holdfast-Warning", warning) }
     }
 
     /// The answer to a failed request, as a problem document.
@@ -194,10 +198,7 @@ extension Incoming {
         guard endpoint != .hold, endpoint.method != .get,
             let id = head.fields.first("holdfast-call"), !id.isEmpty
         else { return nil }
-        // `round` counts how often the request was decoded again, for example without a field that
-        // the core rejected. It is part of the id, because the leader would otherwise repeat its
-        // answer to the first decoding.
-        var hash = StableHash(seed: UInt64(decoding.round))
+        var hash = StableHash(seed: 0)
         endpoint.method.name.withUTF8Buffer { hash.combine(UnsafeRawBufferPointer($0)) }
         id.withUnsafeBytes { hash.combine($0) }
         let high = hash.value

@@ -16,9 +16,37 @@ extension QueryParameters {
         }
     }
 
-    /// The parameter's value. Nil if it is missing. Throws if it occurs twice.
+    /// The parameter's value. Nil if it is missing. Throws if it occurs twice. It also throws if it
+    /// is empty, because a filter from an unset variable must not list everything.
     func text(_ name: StaticString) throws(Problem) -> String? {
+        let text = try textOrEmpty(name)
+        guard text != "" else { throw .invalid("\(name)", "must not be empty") }
+        return text
+    }
+
+    /// The text of a cursor. Nil if it is missing or empty, which both mean the beginning.
+    func position(_ name: StaticString) throws(Problem) -> String? {
+        try textOrEmpty(name)?.nilIfEmpty
+    }
+
+    private func textOrEmpty(_ name: StaticString) throws(Problem) -> String? {
         do { return try value(name) } catch { throw Problem(error) }
+    }
+
+    /// Whether the query has this parameter, for which `word` is the only valid value.
+    func has(_ name: StaticString, _ word: String) throws(Problem) -> Bool {
+        guard let text = try text(name) else { return false }
+        guard text == word else { throw .invalid("\(name)", "must be \(word)") }
+        return true
+    }
+
+    /// The id in a parameter that narrows a list. Nil if the parameter is missing.
+    func filter<Kind>(_ name: StaticString) throws(Problem) -> ResourceID<Kind>? {
+        guard let text = try text(name) else { return nil }
+        guard let id = ResourceID<Kind>(text) else {
+            throw .invalid("\(name)", "must be an id that begins with \(Kind.prefix)")
+        }
+        return id
     }
 
     func consistency(default defaultValue: Consistency) throws(Problem) -> Consistency {
@@ -44,7 +72,7 @@ extension QueryParameters {
     func cursor<Position>(
         _ read: (String) -> Position?
     ) throws(Problem) -> Position? {
-        guard let text = try text("cursor") else { return nil }
+        guard let text = try position("cursor") else { return nil }
         guard let position = read(text) else {
             throw .invalid("cursor", "must be a cursor from an earlier response")
         }

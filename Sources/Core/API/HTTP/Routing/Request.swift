@@ -36,9 +36,6 @@ struct Request {
     /// This machine's clock, for signatures.
     let now: WallTime
     let decoder: RequestDecoder
-    /// Whether `GET /changes` has used the parameter `cursor` instead of `after`, so that no
-    /// warning about it is needed.
-    var hasFeedCursor = false
     var configuration: APIConfiguration { decoder.configuration }
 
     /// The id in the path. If it is malformed, this throws 404.
@@ -48,14 +45,13 @@ struct Request {
 
     /// Reads and checks the JSON body.
     /// - Parameter empty: the body before any field is read.
-    mutating func body<Body: RequestBody>(_ empty: consuming Body) throws(Problem) -> Body {
+    func body<Body: RequestBody>(_ empty: consuming Body) throws(Problem) -> Body {
         var body = consume empty
-        var reader = BodyReader(
-            bytes, refusesMisspellings: incoming.endpoint.refusesMisspellings,
-            ignored: incoming.decoding.ignored)
+        var reader = BodyReader(bytes)
         reader.hasBuyer = incoming.buyer != nil
-        defer { if !reader.ignored.isEmpty { incoming.decoding.ignored = reader.ignored } }
-        try body.read(with: &reader, isStrict: incoming.head.fields.prefersStrictHandling)
+        let route = incoming.route
+        if route.method == .patch || route.method == .put { reader.changing = route }
+        try body.read(with: &reader)
         return consume body
     }
 
@@ -72,20 +68,6 @@ struct Request {
         let query = if let query { query } else { try self.query() }
         incoming.consistency = try query.consistency(default: consistency)
         return .submit(.read(operation, incoming.consistency))
-    }
-}
-
-extension Endpoint {
-    /// Whether a field that is spelt nearly like a known one is refused, such as `onSaleAt`. These
-    /// calls were released with that rule. All later calls ignore such a field, like any other.
-    fileprivate var refusesMisspellings: Bool {
-        switch self {
-        case .createVenue, .createEvent, .amendEvent, .setBlocked, .setAllotment, .setQueue,
-            .joinQueue, .hold, .amendHold, .purchase, .settlePayment, .payOutRefund, .amendOrder,
-            .cancelOrder, .addMember, .transferLeadership:
-            true
-        default: false
-        }
     }
 }
 
@@ -110,8 +92,9 @@ extension RequestDecoder {
         let route = incoming.route
         var request = Request(incoming: incoming, bytes: body, now: now, decoder: self)
         do {
+            if incoming.head.hasQuery, request.isStrict { try request.requireKnownParameters() }
+            if !route.takesBody, !body.isEmpty, request.isStrict { try request.requireNoBody() }
             let decision = try route.decide(&request, random)
-            if incoming.head.hasQuery { request.warnOfParameters() }
             incoming = request.incoming
             return decision
         } catch let error where error.code == .malformedRequest && route.request != nil {
@@ -122,7 +105,6 @@ extension RequestDecoder {
             }
             return .respond(incoming.problemResponse(error.withErrorPosition(in: body)))
         } catch {
-            request.warnOfParameters()
             return .respond(request.incoming.problemResponse(error))
         }
     }

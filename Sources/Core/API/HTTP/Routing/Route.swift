@@ -21,7 +21,7 @@ final class Route: Sendable {
     /// The path's variable segments.
     let segments: [Schema]
     let query: [DescribedParameter]
-    /// The names that a query may have, to find misspelt ones.
+    /// The names that a query may have.
     let queryNames: [StaticString]
     let headers: [DescribedParameter]
     /// The answers if the request succeeds.
@@ -59,7 +59,7 @@ final class Route: Sendable {
 
     /// How a request's body is read.
     enum Body: Sendable {
-        case ignored
+        case absent
         case json(NamedSchema)
         /// JSON, or no body.
         case optionalJSON(NamedSchema)
@@ -72,7 +72,7 @@ final class Route: Sendable {
         _ segments: [Schema] = [.id(EventID.self)], for access: Access, also grants: Grants = [],
         limit: CallClass? = nil, _ summary: String, _ traits: Traits = [],
         query: [DescribedParameter] = [], headers: [DescribedParameter] = [],
-        body: Body = .ignored, answers: [DescribedAnswer], refusals: [ProblemCode] = [],
+        body: Body = .absent, answers: [DescribedAnswer], refusals: [ProblemCode] = [],
         decide: @escaping Decide
     ) {
         self.endpoint = endpoint
@@ -88,7 +88,8 @@ final class Route: Sendable {
             && !traits.contains(.anyPathValue)
         self.summary = summary
         self.query = query + (traits.contains(.read) ? [.consistency] : [])
-        queryNames = query.map(\.name) + [DescribedParameter.consistency.name]
+        // `GET /changes` also takes `cursor` for `after`, because all other lists use that name.
+        queryNames = self.query.map(\.name) + (endpoint == .listChanges ? ["cursor"] : [])
         self.headers = headers
         self.body = body
         self.answers = answers
@@ -117,15 +118,18 @@ extension Route {
     /// Whether a node that isn't the leader may redirect the client.
     var isForLeader: Bool { method != .get && !traits.contains(.anyNode) }
 
+    /// Whether the answer to a successful call has a field with this name.
+    func showsField(_ name: String) -> Bool { answers.contains { $0.fields?[name] != nil } }
+
     var isJSON: Bool { if case .json = body { true } else { false } }
 
-    var takesBody: Bool { if case .ignored = body { false } else { true } }
+    var takesBody: Bool { if case .absent = body { false } else { true } }
 
-    /// The body's schema. Nil if the body is ignored, or if only its signature is checked.
+    /// The body's schema. Nil if the route takes no body, or if only its signature is checked.
     var request: NamedSchema? {
         switch body {
         case .json(let name), .optionalJSON(let name): name
-        case .ignored, .signed: nil
+        case .absent, .signed: nil
         }
     }
 }

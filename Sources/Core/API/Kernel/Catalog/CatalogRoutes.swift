@@ -50,7 +50,7 @@ extension RouteGroup {
                     DescribedParameter("from", .time),
                     DescribedParameter("to", .time),
                     DescribedParameter(
-                        "q", .anyText(bytesMax: QueryParameters.searchBytesMax)),
+                        "q", .anyText(bytesMin: 1, bytesMax: QueryParameters.searchBytesMax)),
                     DescribedParameter("listed", .oneOf(["any"])),
                     .limit(QueryParameters.eventCounts), .cursor,
                 ],
@@ -59,8 +59,7 @@ extension RouteGroup {
                 let query = try request.query()
                 var events = try query.eventQuery()
                 request.incoming.isSearch = !events.words.isEmpty
-                // Earlier versions ignored `listed`, so any value but `any` is still ignored.
-                events.hasUnlisted = (try? query.text("listed")) == "any"
+                events.hasUnlisted = try query.has("listed", "any")
                 if !events.hasUnlisted { return try request.read(.events(events), query) }
                 // `listed=any` also shows unlisted events, which only staff may see. The roles that
                 // permit `.door` are door, organizer and admin.
@@ -69,6 +68,7 @@ extension RouteGroup {
                         .forbidden, field: "listed",
                         "requires a key with role organizer, door or admin")
                 }
+                try request.requireKnownParameters()
                 // A key that is limited to one event gets only that event.
                 events.only = request.incoming.issued?.event
                 // Unlisted events must not reach a cache. `Rendering.conditional` marks the
@@ -84,7 +84,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let query = try request.query()
-                request.incoming.acceptsCached = (try? query.text("cached")) == "true"
+                request.incoming.acceptsCached = try query.has("cached", "true")
                 return try request.read(.event(event), query)
             },
             Route(
@@ -110,17 +110,17 @@ extension QueryParameters {
     /// The limit for a search's words, because each word is compared with every event's name.
     private static let wordsMax = 8
 
-    /// Returns the search text in the parameter `q`, and its words.
+    /// Returns the search text in the parameter `q`, and its words. Both are empty without `q`.
     /// - Parameter findsAddresses: whether an email address counts as one word.
     func search(findsAddresses: Bool = true) throws(Problem) -> (text: String, words: [String]) {
-        let text = try text("q") ?? ""
+        guard let text = try text("q") else { return ("", []) }
         guard text.utf8.count <= Self.searchBytesMax else {
             throw .invalid("q", "must have at most \(Self.searchBytesMax) bytes")
         }
         if findsAddresses, EmailAddress(text) != nil { return (text, [text]) }
         let words = Inventory.words(of: text)
-        guard words.count <= Self.wordsMax else {
-            throw .invalid("q", "must have at most \(Self.wordsMax) words")
+        guard 1...Self.wordsMax ~= words.count else {
+            throw .invalid("q", "must have 1 to \(Self.wordsMax) words")
         }
         return (text, words)
     }

@@ -21,8 +21,7 @@ struct EventBody: RequestBody {
     private var endsAt: WallTime?
     private var ticketTypes: TicketTypeList?
     private var description, imageURL: String?
-    private(set) var priceCategories: [PriceCategory]?
-    private var draft = DraftIndicators()
+    private var priceCategories: [PriceCategory]?
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 
@@ -35,28 +34,16 @@ struct EventBody: RequestBody {
         fields.required("prices", &prices, .prices)
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.nullable("max_seats_per_user", &maxSeatsPerUser, IntegerKind(1...UInt32.max))
-        fields.ignoringIfInvalid {
-            $0.nullable("off_sale_at", &offSaleAt, .time)
-            $0.nullable("ends_at", &endsAt, .time)
-            $0.nullable("ticket_types", &ticketTypes, TicketTypesKind())
-            $0.nullable("price_categories", &priceCategories, PriceCategoriesKind())
-            $0.nullable("listed", &isListed, .flag)
-            $0.nullable("description", &description, .description)
-            $0.nullable("image_url", &imageURL, .link)
-            $0.nullable(
-                "status", &isPaused,
-                .choice([("on_sale", false), ("paused", true)], "must be on_sale or paused"))
-        }
-    }
-
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
-        try draft.inspect(field)
-    }
-
-    func check() throws(Problem) {
-        // Reject an ignored field such as `"draft": true`, unless the proper field is there too.
-        if isPaused == nil, let field = draft.pausing { throw field.refusal(use: "status") }
-        if isListed == nil, let field = draft.hiding { throw field.refusal(use: "listed") }
+        fields.nullable("off_sale_at", &offSaleAt, .time)
+        fields.nullable("ends_at", &endsAt, .time)
+        fields.nullable("ticket_types", &ticketTypes, TicketTypesKind())
+        fields.nullable("price_categories", &priceCategories, PriceCategoriesKind())
+        fields.nullable("listed", &isListed, .flag)
+        fields.nullable("description", &description, .description)
+        fields.nullable("image_url", &imageURL, .link)
+        fields.nullable(
+            "status", &isPaused,
+            .choice([("on_sale", false), ("paused", true)], "must be on_sale or paused"))
     }
 
     private var terms: InitialTerms {
@@ -119,7 +106,6 @@ extension Request {
     mutating func newEvent() throws(Problem) -> WriteOperation {
         let key = try incoming.requiredIdempotencyKey()
         let event = try body(EventBody(bounds: configuration.holdTTL))
-        if event.priceCategories != nil { incoming.decoding.newField = "price_categories" }
         return try key.operation { key throws(Problem) in
             let id = EventID.derived(
                 owner: incoming.owner, key: key, in: configuration.group,
@@ -230,51 +216,4 @@ struct PricesKind: FieldKind {
 
 extension FieldKind where Self == PricesKind {
     static var prices: Self { PricesKind() }
-}
-
-/// Finds the ignored fields of a new event that ask for a draft, such as `"published": false`. If
-/// such a field were ignored, the event would go on sale, and seats that were sold can't be taken
-/// back. So the request is rejected, and the error names the right field.
-struct DraftIndicators {
-    /// A field that asks for `"status": "paused"`.
-    private(set) var pausing: IgnoredField?
-    /// A field that asks for `"listed": false`.
-    private(set) var hiding: IgnoredField?
-
-    /// The names of flags that ask for a draft if they are true, or if they are false. Names are
-    /// compared without separators, so `onsale` also matches `on_sale`.
-    private static let draftIfTrue: Set = [
-        "draft", "paused", "cancelled", "unpublished", "hidden", "unlisted", "private",
-    ]
-    private static let draftIfFalse: Set = [
-        "onsale", "active", "listed", "published", "publish", "public", "visible", "visibility",
-    ]
-    /// The names of fields that have a string as their value, and the strings that ask for a draft.
-    private static let choices: Set = ["status", "state", "visibility", "listed"]
-    private static let draftWords: Set = [
-        "draft", "paused", "ended", "cancelled", "canceled", "closed", "inactive", "off",
-        "unpublished", "hidden", "unlisted", "private",
-    ]
-    /// The names that are about the sale. All others are about whether the event is listed.
-    private static let saleKeywords: Set = [
-        "draft", "paused", "cancelled", "onsale", "active", "status", "state",
-    ]
-
-    mutating func inspect(_ field: IgnoredField) throws(JSONError) {
-        let sent = FieldName(field.name).words.filter { $0 != "event" }.joined()
-        // Correct misspellings only of the API's own fields. `stage` and `craft` resemble `state`
-        // and `draft`, but are probably a shop's own fields.
-        let name = similarName(to: sent, among: ["status", "listed"]).map { "\($0)" } ?? sent
-        guard try Self.asksForDraft(field, named: name) else { return }
-        if Self.saleKeywords.contains(name) { pausing = field } else { hiding = field }
-    }
-
-    private static func asksForDraft(
-        _ field: IgnoredField, named name: String
-    ) throws(JSONError) -> Bool {
-        if draftIfTrue.contains(name), try field.value().asFlag == true { return true }
-        if draftIfFalse.contains(name), try field.value().asFlag == false { return true }
-        guard choices.contains(name), let text = try field.value().text else { return false }
-        return FieldName(text).words.first.map(draftWords.contains) == true
-    }
 }

@@ -18,8 +18,7 @@ struct VenueBody {
 
     init(_ body: [UInt8]) throws(Problem) {
         var sent = VenueFields()
-        var reader = BodyReader(body)
-        try sent.read(with: &reader, isStrict: false)
+        try sent.read(body)
         try self.init(sent)
     }
 
@@ -76,7 +75,7 @@ struct VenueBody {
                     throw .invalid("sections[\(index)].id", "must not be empty for standing places")
                 }
                 guard body.rows?.isEmpty != false else {
-                    throw .invalid(
+                    throw .unprocessable(
                         "sections[\(index)].rows", "must be left out when standing is set")
                 }
                 continue
@@ -125,8 +124,8 @@ private struct VenueFields: RequestBody {
         fields.required(
             "sections", &sections,
             .objects(SectionFields(), .newSection, 1...Layout.sectionCountMax))
-        fields.ignoringIfInvalid { $0.nullable("time_zone", &timeZone, TimeZoneKind()) }
-        fields.ignoringIfInvalid { $0.nullable("address", &address, .address) }
+        fields.nullable("time_zone", &timeZone, TimeZoneKind())
+        fields.nullable("address", &address, .address)
     }
 }
 
@@ -168,12 +167,7 @@ private struct SeatsOfRowKind: FieldKind {
     }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
-        let seats = try body.json.value()
-        guard case .object(let members) = seats else { return seats }
-        for member in members where member.key != "from" && member.key != "to" {
-            body.ignored.addUnknown(member.key, of: Self.self, known: ["from", "to"])
-        }
-        return seats
+        try body.json.value()
     }
 }
 
@@ -201,10 +195,10 @@ extension NamedSchema {
     ) { _ in VenueFields().schema }
 
     static let newSection = NamedSchema("SectionRequest") { _ in
-        SectionFields().schema.withEither("rows", "standing")
+        SectionFields().sharedSchema.withEither("rows", "standing")
     }
 
-    static let newRow = NamedSchema("RowRequest") { _ in RowFields().schema }
+    static let newRow = NamedSchema("RowRequest") { _ in RowFields().sharedSchema }
     static let seatRange = NamedSchema(
         "SeatRange",
         [.always("from", .integer(0...UInt32.max)), .always("to", .integer(0...UInt32.max))])
@@ -235,7 +229,8 @@ extension LayoutRow {
     /// Reads a row's `seats`, which is a range or a list. `field` is the value's path in the body.
     fileprivate init(id: String, _ value: JSONValue, _ field: String) throws(Problem) {
         switch value {
-        case .object:
+        case .object(let members):
+            try LayoutRow.require(members, among: ["from", "to"], field)
             self.init(
                 id: id,
                 seats: .range(
@@ -272,10 +267,7 @@ extension LayoutRow {
         guard case .object(let members) = value else {
             throw .invalid(field, "must be a string, an object with id and accessible, or null")
         }
-        for member in members where !["id", "accessible"].contains(member.key) {
-            throw .invalid(
-                "\(field).\(member.key)", "is unknown; a seat has only id and accessible")
-        }
+        try require(members, among: ["id", "accessible"], field)
         guard let label = value["id"]?.text else {
             throw .invalid("\(field).id", "must be a string")
         }
@@ -283,6 +275,14 @@ extension LayoutRow {
         case nil: return (label, false)
         case .boolean(let isAccessible)?: return (label, isAccessible)
         case _?: throw .invalid("\(field).accessible", "must be true or false")
+        }
+    }
+
+    private static func require(
+        _ members: [JSONValue.Member], among known: [StaticString], _ field: String
+    ) throws(Problem) {
+        for name in members.lazy.map(\.key) where !known.has(name) {
+            throw .invalid("\(field).\(name)", UnknownName(name, among: known).message)
         }
     }
 

@@ -48,8 +48,8 @@ package struct LogQuery: Sendable {
         after = try query.integer("after", Self.indexes).map { LogIndex(UInt64($0)) }
         saved = try query.integer("saved", Self.indexes).map { LogIndex(UInt64($0)) }
         history = try query.integer("history", Self.uint32Values).map { UInt32($0) }
-        guard let checksum = try query.integer("checksum", Self.uint32Values) else { return }
         let count = UInt64(try query.integer("entries", 1...Self.tailEntriesMax) ?? 1)
+        guard let checksum = try query.integer("checksum", Self.uint32Values) else { return }
         guard let after, after.rawValue >= count else {
             throw .invalid("after", "must be the last of the entries in the checksum")
         }

@@ -17,15 +17,6 @@ extension RouteGroup {
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
-                // A reissue takes all seats, so a body that names only some is rejected. The check
-                // needs the order's seats. The first time, it returns a read of the order. Once
-                // that is answered, this closure runs again, and the check throws or returns nil
-                // (see `DecodingState`).
-                if let orderRead = try request.requireAllSeatsOrReadOrder(
-                    body.seats, of: order, for: body.user)
-                {
-                    return orderRead
-                }
                 // `beside:` puts the new ids into the same shard as the old order.
                 let reissue = Reissue(
                     order: OrderID(beside: order, bits: random()),
@@ -56,16 +47,10 @@ extension RouteGroup {
 private struct ReissueBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
-    /// Any seats that the body names, although this route has no field for seats.
-    var seats = WholeOrderCheck()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
-        annotations.visitHolder(&fields, isChange: true)
-    }
-
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
-        try seats.inspect(field)
+        annotations.visitHolder(&fields)
     }
 }
 
@@ -76,7 +61,7 @@ private struct GoodwillBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("amount", &amount, IntegerKind(1...Int64.max))
-        fields.ignoringIfInvalid { $0.nullable("payment_id", &payment, PaymentIDKind()) }
+        fields.nullable("payment_id", &payment, PaymentIDKind())
     }
 }
 

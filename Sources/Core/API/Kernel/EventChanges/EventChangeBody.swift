@@ -10,10 +10,7 @@ struct EventChangeBody: RequestBody {
     var change: AmendEvent
     private var ttl: TTLBody?
     private var ticketTypes: TicketTypeList??
-    private(set) var priceCategories: [PriceCategory]??
-    /// The name of an unknown field that asks to keep some money, such as `"refund": false`.
-    /// Cancelling an event refunds everything, so a cancellation with such a field is rejected.
-    private var fieldThatLimitsRefunds: String?
+    private var priceCategories: [PriceCategory]??
 
     init(of event: EventID, bounds: HoldTTL) {
         self.bounds = bounds
@@ -23,43 +20,27 @@ struct EventChangeBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &change.name, .name)
         fields.optional("starts_at", &change.startsAt, .time)
-        fields.ignoringIfInvalid { $0.removable("ends_at", &change.endsAt, .time) }
+        fields.removable("ends_at", &change.endsAt, .time)
         fields.removable("on_sale_at", &change.onSaleAt, .time)
         fields.removable("off_sale_at", &change.offSaleAt, .time)
         fields.optional("prices", &change.prices, .prices)
-        fields.ignoringIfInvalid { $0.removable("ticket_types", &ticketTypes, TicketTypesKind()) }
+        fields.removable("ticket_types", &ticketTypes, TicketTypesKind())
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.removable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.optional("listed", &change.isListed, .flag)
         fields.optional("status", &change.status, .status)
-        fields.ignoringIfInvalid {
-            $0.removable("cancel_at", &change.cancelAt, .time)
-            $0.removable("description", &change.description, .description)
-            $0.removable("image_url", &change.imageURL, .link)
-            $0.removable("price_categories", &priceCategories, PriceCategoriesKind())
-        }
+        fields.removable("cancel_at", &change.cancelAt, .time)
+        fields.removable("description", &change.description, .description)
+        fields.removable("image_url", &change.imageURL, .link)
+        fields.removable("price_categories", &priceCategories, PriceCategoriesKind())
     }
 
-    mutating func inspectIgnored(_ field: IgnoredField) {
-        let name = FieldName(field.name)
-        // A shop may send its own record of the event, with a `refund_policy` or a count of
-        // `refunds`. Neither asks to keep money.
-        guard name.has(anyOf: ["refund"]), !name.has(anyOf: ["policy", "type", "mode"]),
-            let limit = (try? field.value()).flatMap({ RefundLimit(name, $0) })
-        else { return }
-        // A number counts as a limit only in a field that is named exactly `refund`.
-        if case .amount = limit, field.name != "refund" { return }
-        // The orders' prices aren't known here, so reject only a limit that is below every price.
-        // The lowest price is 1, which leaves a refund of 0 or of a part.
-        if limit.isBelow(1) { fieldThatLimitsRefunds = field.name }
-    }
-
+    /// A time in `cancel_at` pauses the sale now, and cancels the event later.
     func check() throws(Problem) {
-        let schedulesCancellation = (change.cancelAt ?? nil) != nil
-        guard let fieldThatLimitsRefunds, change.status == .cancelled || schedulesCancellation
+        guard case .some(.some) = change.cancelAt, let status = change.status,
+            status == .cancelled || status == .onSale
         else { return }
-        throw .invalid(
-            fieldThatLimitsRefunds, "is unknown; cancelling an event refunds all orders in full")
+        throw .unprocessable("cancel_at", "can't be combined with the status \(status.apiName)")
     }
 
     /// Returns the command. If `revision` is set, it applies only while the event has that
@@ -109,24 +90,7 @@ extension Request {
         // A retry is harmless with or without an idempotency key, so only the key's form is
         // checked.
         _ = try incoming.idempotencyKey()
-        // If `cancel_at` is in the past, the core rejects it, and the request is decoded again with
-        // that field ignored (see `DecodingState`). `refusal` is then set. If nothing else is left
-        // to change, the client gets the error after all.
-        let refusal = incoming.decoding.ignored.invalidValueProblem("cancel_at")
-        let categories = "price_categories"
         let sent = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
-        if let refusal = refusal ?? incoming.decoding.ignored.invalidValueProblem(categories),
-            sent.command(seen: nil) == AmendEvent(event: event)
-        {
-            throw refusal
-        }
-        if sent.priceCategories != nil { incoming.decoding.newField = categories }
-        // `"status": "cancelled"` cancels at once, so a time in `cancel_at` is ignored with a
-        // warning.
-        if sent.change.status == .cancelled, case .some(.some) = sent.change.cancelAt {
-            let problem = Problem.unprocessable("cancel_at", "can't delay the status cancelled")
-            guard incoming.ignore("cancel_at", for: problem) else { throw problem }
-        }
         let (revision, history) = try incoming.expectedState()
         return .amendEvent(sent.command(seen: revision), seenIn: history)
     }

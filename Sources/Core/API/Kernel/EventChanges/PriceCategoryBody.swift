@@ -49,7 +49,8 @@ struct PriceCategoriesKind: FieldKind {
 }
 
 extension NamedSchema {
-    static let priceCategory = NamedSchema("PriceCategory") { _ in PriceCategoryBody().schema }
+    static let priceCategory = NamedSchema("PriceCategory") { _ in PriceCategoryBody().sharedSchema
+    }
 
     static let shownCategory = ResponseBody<PriceCategory>(priceCategory.name) { category, fields in
         fields.always("name", category?.name)

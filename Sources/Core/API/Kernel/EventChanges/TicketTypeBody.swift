@@ -12,26 +12,12 @@ private struct TicketTypeBody: RequestBody {
     var name = ""
     var prices: [SectionPrice]?
     var isForSellers: Bool??
-    /// The name of a misspelt or mistyped `sellers_only`. Ignoring it would put the type on public
-    /// sale, so it is rejected.
-    var mistypedSellersOnly: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
         fields.required("name", &name, .name)
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
-        fields.ignoringIfInvalid { $0.removable("sellers_only", &isForSellers, .flag) }
-    }
-
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
-        // The values with which a field of this name would mean "only for sellers".
-        let meant: [JSONValue] =
-            switch field.name {
-            case "sellers_only": [.string("true"), .string("yes"), .integer(1)]
-            case "seller_only", "sellersOnly": [.boolean(true)]
-            default: []
-            }
-        if !meant.isEmpty, meant.contains(try field.value()) { mistypedSellersOnly = field.name }
+        fields.removable("sellers_only", &isForSellers, .flag)
     }
 
     /// Ids are ASCII, so two ids that look the same are the same.
@@ -63,11 +49,6 @@ struct TicketTypesKind: FieldKind {
             return TicketTypeList()
         }
         for (index, type) in sent.enumerated() {
-            if let name = type.mistypedSellersOnly, body.unignorableProblem == nil {
-                body.unignorableProblem = .invalid(
-                    "\(field)[\(index)].\(name)",
-                    "would leave the type on public sale; send \"sellers_only\": true")
-            }
             if !type.hasValidID {
                 let rule = "must be 1 to \(TicketTypeBody.idBytesMax) of A-Z, a-z, 0-9, _, - and ."
                 body.reject(.invalid("\(field)[\(index)].id", rule))
@@ -88,5 +69,5 @@ struct TicketTypesKind: FieldKind {
 }
 
 extension NamedSchema {
-    static let ticketType = NamedSchema("TicketType") { _ in TicketTypeBody().schema }
+    static let ticketType = NamedSchema("TicketType") { _ in TicketTypeBody().sharedSchema }
 }

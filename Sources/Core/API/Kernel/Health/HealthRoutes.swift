@@ -45,6 +45,12 @@ private struct ReportBody: RequestBody {
         fields.optional("standby", &standby, .object(StandbyBody()))
     }
 
+    func check() throws(Problem) {
+        guard program != .webhooks, standby != nil || oldestChange != nil else { return }
+        throw .unprocessable(
+            standby == nil ? "oldest_change_at" : "standby", "is only for the program webhooks")
+    }
+
     func report(by incoming: Incoming, at now: WallTime) throws(Problem) -> HealthReport {
         let organization = incoming.organization
         let isOperator = incoming.role?.permits(.operator) == true && organization == nil
@@ -52,7 +58,7 @@ private struct ReportBody: RequestBody {
         guard needsOperator ? isOperator : incoming.isBySeller else {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
-        if program == .webhooks, let standby {
+        if let standby {
             return StandbyReport(
                 name: name, receiver: standby.receiver, state: standby.state,
                 cursor: standby.cursor, start: standby.start
@@ -62,7 +68,7 @@ private struct ReportBody: RequestBody {
         let detail = String(
             decoding: (incident ?? "").utf8.prefix(Self.incidentBytesMax), as: UTF8.self)
         if !detail.isEmpty { found.append((program.code, detail)) }
-        if program == .webhooks, let oldestChange, oldestChange + Self.webhookDelayMax <= now {
+        if let oldestChange, oldestChange + Self.webhookDelayMax <= now {
             let advice =
                 "Webhooks are more than five minutes behind. Repair the receiver, make it faster, "
                 + "or raise --at-once."

@@ -22,9 +22,8 @@ struct HoldBody: RequestBody {
     /// `tickets`.
     private(set) var ticket: String?
     /// The ticket type for each seat, such as `child`.
-    var tickets: [String: String]?
+    private(set) var tickets: [String: String]?
     private(set) var annotations = AnnotationFields()
-    private var hasMisspeltAmounts = false
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
@@ -38,24 +37,19 @@ struct HoldBody: RequestBody {
         fields.nullable("amounts", &amounts, AmountsKind())
         allotment.visit(&fields)
         fields.nullable("queue_ticket", &ticket, .string)
-        fields.ignoringIfInvalid { $0.nullable("tickets", &tickets, TicketsKind()) }
+        fields.nullable("tickets", &tickets, TicketsKind())
         annotations.visit(&fields)
     }
 
-    static var answerFields: [StaticString] { ["amount"] }
-
-    /// An `amount` that is a number was copied from a response, where it is the hold's total, and
-    /// is ignored. An object was meant to be `amounts`, so `check` rejects it.
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
-        if field.name == "amount", case .object = try field.value() { hasMisspeltAmounts = true }
-    }
-
     func check() throws(Problem) {
-        if hasMisspeltAmounts { throw .unknownField("amount", use: "amounts") }
         guard seats != nil || pick != nil else { throw .invalid("seat_ids", "is missing") }
         guard seats == nil || pick == nil else {
-            throw .invalid("pick", "can't be combined with seat_ids")
+            throw .unprocessable("pick", "can't be combined with seat_ids")
         }
+        guard allotment.code == nil || allotment.name != nil else {
+            throw .unprocessable("code", "needs an allotment")
+        }
+        if tickets != nil, let ticketsProblem { throw ticketsProblem }
         guard let amounts else { return }
         let seats = seats?.wrappedValue ?? []
         // Reject an amount for a seat that wasn't requested. There may be thousands of amounts but
@@ -68,7 +62,7 @@ struct HoldBody: RequestBody {
     }
 
     /// Why `tickets` doesn't fit the requested seats. Nil if it does.
-    var ticketsProblem: Problem? {
+    private var ticketsProblem: Problem? {
         let seats = seats?.wrappedValue ?? []
         guard let seat = tickets?.keys.filter({ !seats.contains($0) }).min() else { return nil }
         let rule =
@@ -122,13 +116,7 @@ extension Request {
 
     mutating func newHold(_ random: () -> UInt128) throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
-        var hold = try body(HoldBody(seatsMax: seatsPerHoldMax))
-        // If `tickets` doesn't fit the seats, drop it with a warning, unless the client has asked
-        // for strict handling.
-        if hold.tickets != nil, let problem = hold.ticketsProblem {
-            guard incoming.ignore("tickets", for: problem) else { throw problem }
-            hold.tickets = nil
-        }
+        let hold = try body(HoldBody(seatsMax: seatsPerHoldMax))
         if hold.amounts != nil { try incoming.requireSeller("amounts") }
         if hold.exchange != nil { try incoming.requireSeller("exchange") }
         var new = NewHold(
@@ -136,11 +124,8 @@ extension Request {
             seats: hold.seats ?? InlineTexts(),
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
             options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: random())
-        if let options = new.options {
-            if let order = options.exchange?.order {
-                try configuration.requireOwnGroup(order.group)
-            }
-            if hold.pick?.priceMin != nil { incoming.decoding.newField = "price_min" }
+        if let order = new.options?.exchange?.order {
+            try configuration.requireOwnGroup(order.group)
         }
         new.ticket = try incoming.ticket(inBody: hold.ticket, for: event)
         if hold.annotations.areGiven { new.annotations = hold.annotations.additions }
@@ -170,7 +155,9 @@ extension NamedSchema {
         ]
     ) { HoldBody(seatsMax: $0.seatsOfAnyRequestMax).schema.withEither("seat_ids", "pick") }
 
-    static let pick = NamedSchema("Pick") { PickBody(seatsMax: $0.seatsOfAnyRequestMax).schema }
+    static let pick = NamedSchema("Pick") {
+        PickBody(seatsMax: $0.seatsOfAnyRequestMax).sharedSchema
+    }
     static let exchange = NamedSchema("Exchange") {
         ExchangeBody(seatsMax: $0.seatsOfAnyRequestMax).schema
     }

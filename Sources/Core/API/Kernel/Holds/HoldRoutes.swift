@@ -48,7 +48,7 @@ extension RouteGroup {
                 .releaseHold, .delete, "/reservations/{id}", [.id(HoldID.self)], for: .buyer,
                 limit: .commits, "Release a hold", answers: [.empty],
                 refusals: [.paymentPending, .holdCommitted, .holdExpired, .eventArchived]
-            ) { request, _ throws(Problem) in try request.holdRelease() },
+            ) { request, _ throws(Problem) in .write(.releaseHold(try request.id(.hold))) },
         ],
         documents: [
             .newHold, .pick, .exchange, .holdChange, .hold, .exchangedSeats, .holdList,
@@ -65,40 +65,14 @@ private struct HoldChangeBody: RequestBody {
     var tickets: [String: String]?
     var amounts: [String: Int64]?
     var annotations = AnnotationFields()
-    /// The members of `amounts`, if some values aren't integers, such as `"500"`. The field is then
-    /// ignored, unless `checkLooseAmounts` finds that it was meant to change a price.
-    var looseAmounts: [JSONValue.Member] = []
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("extend_seconds", &extendSeconds, IntegerKind(1...UInt32.max))
         fields.optional("release_seat_ids", &releaseSeats, .seats(max: seatsMax))
         fields.optional("add_seat_ids", &addSeats, .seats(max: seatsMax))
-        fields.ignoringIfInvalid {
-            $0.nullable("tickets", &tickets, TicketsKind())
-            $0.nullable("amounts", &amounts, AmountsKind())
-        }
-        annotations.visit(&fields, isChange: true)
-    }
-
-    mutating func inspectIgnored(_ field: IgnoredField) {
-        guard field.name == "amounts", case .object(let members)? = try? field.value() else {
-            return
-        }
-        if members.contains(where: { $0.value.integer == nil }) { looseAmounts = members }
-    }
-
-    /// Throws if an ignored price such as `"500"` differs from the price that its seat has, because
-    /// the seller then meant to change it.
-    func checkLooseAmounts(of hold: HoldView) throws(Problem) {
-        let content = hold.event.content
-        for member in looseAmounts {
-            guard let seat = content.layout.index(ofSeat: member.key),
-                let amount = LooseAmount(member.value)
-            else { continue }
-            let fare = content.fare(of: seat, atHold: hold.number, own: hold.terms?.fares ?? [])
-            guard !amount.matches(fare.amount, content.event.currency) else { continue }
-            throw .invalid("amounts", "must have only integers, in minor units")
-        }
+        fields.nullable("tickets", &tickets, TicketsKind())
+        fields.nullable("amounts", &amounts, AmountsKind())
+        annotations.visit(&fields)
     }
 
     func check() throws(Problem) {
@@ -119,6 +93,9 @@ extension Request {
     fileprivate mutating func holdList() throws(Problem) -> Decision {
         let event: EventID = try id(.event)
         let query = try query()
+        let counts = QueryParameters.pageSizes
+        let after = try query.cursor(HoldCursor.number) ?? 0
+        let limit = try query.limit(counts) ?? counts.upperBound
         if let userID = try query.text("user_id") ?? incoming.buyer?.user {
             try FieldRule.requireID(userID, "user_id")
             let user = try incoming.user(named: userID)
@@ -126,35 +103,9 @@ extension Request {
         }
         // Without a user, this lists everybody's holds, which only organizers may see.
         guard incoming.isByOrganizer else { throw .invalid("user_id", "is missing") }
-        let counts = QueryParameters.pageSizes
-        let page = ReadOperation.liveHolds(
-            of: event, after: try query.cursor(HoldCursor.number) ?? 0,
-            limit: try query.limit(counts) ?? counts.upperBound)
+        try requireKnownParameters()
+        let page = ReadOperation.liveHolds(of: event, after: after, limit: limit)
         return try read(page, query, byDefault: .linearizable)
-    }
-
-    /// Decodes `DELETE /reservations/{id}`, which releases all seats. If the query or the body
-    /// names only some of them, the client meant to keep the others, so the request is rejected.
-    fileprivate mutating func holdRelease() throws(Problem) -> Decision {
-        let id: HoldID = try id(.hold)
-        var fields = parameterFields
-        var mentions = SeatMentions()
-        if !bytes.isEmpty, case .object(let members)? = try? JSONValue(parsing: bytes) {
-            fields += members
-        }
-        let rule = "names only some of the seats; send release_seat_ids in a PATCH"
-        for field in fields {
-            mentions.inspect(field.key, field.value, refusal: .invalid(field.key, rule))
-        }
-        // `mentions` has the fields that seem to name seats. Comparing them needs the hold's seats,
-        // so read the hold first. This function then runs again, and finds it in `lookup`.
-        if !mentions.isEmpty {
-            guard case .found(.hold(let hold, _)) = incoming.decoding.lookup else {
-                return readThenDecodeAgain(.hold(id))
-            }
-            if hold.status == .held { try mentions.check(hold.seats, of: hold.event, nil) }
-        }
-        return .write(.releaseHold(id))
     }
 
     fileprivate mutating func holdChange() throws(Problem) -> Decision {
@@ -163,14 +114,6 @@ extension Request {
         let seatsMax = seatsPerHoldMax
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
         if change.amounts != nil { try incoming.requireSeller("amounts") }
-        // A price such as `"500"` may be ignored only if the seat already has it. To compare the
-        // two, read the hold first, and then decode this request again.
-        if !change.looseAmounts.isEmpty, incoming.isBySeller {
-            guard case .found(.hold(let found, _)) = incoming.decoding.lookup else {
-                return readThenDecodeAgain(.hold(hold))
-            }
-            try change.checkLooseAmounts(of: found)
-        }
         func operation(_ key: String?) -> WriteOperation {
             var amendment = HoldAmendment(
                 hold: hold, extendSeconds: change.extendSeconds,

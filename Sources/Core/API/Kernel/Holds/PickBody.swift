@@ -7,7 +7,6 @@ import Primitives
 /// example, `{"quantity": 2, "price_max": 6000}` asks for two adjacent seats of at most 6000 each.
 struct PickBody: RequestBody {
     let seatsMax: Int
-    private let isOfWish: Bool
     private var quantity: UInt32 = 0
     private(set) var sections: [String]?
     private var priceMax: Int64?
@@ -15,9 +14,7 @@ struct PickBody: RequestBody {
     private var isTogether: Bool?
     private var accessible: AccessibleKind.Value?
 
-    init(seatsMax: Int, isOfWish: Bool = false) {
-        (self.seatsMax, self.isOfWish) = (seatsMax, isOfWish)
-    }
+    init(seatsMax: Int) { self.seatsMax = seatsMax }
 
     var pick: SeatPick {
         SeatPick(
@@ -30,9 +27,7 @@ struct PickBody: RequestBody {
         fields.required("quantity", &quantity, IntegerKind(1...UInt32(seatsMax)))
         fields.optional("sections", &sections, SectionsKind())
         fields.nullable("price_max", &priceMax, PriceKind())
-        if !isOfWish {
-            fields.ignoringIfInvalid { $0.nullable("price_min", &priceMin, PriceKind()) }
-        }
+        fields.nullable("price_min", &priceMin, PriceKind())
         fields.optional("together", &isTogether, .flag)
         fields.optional("accessible", &accessible, AccessibleKind(seatsMax: seatsMax))
     }

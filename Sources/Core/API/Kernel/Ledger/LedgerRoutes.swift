@@ -43,8 +43,8 @@ extension RouteGroup {
                 var page = OpenRefundQuery(
                     after: last, limit: min(limit, OpenRefundPage.countMax),
                     seller: request.incoming.isByOrganizer ? nil : request.incoming.owner)
-                page.event = request.filter("event_id", query)
-                page.order = request.filter("order_id", query)
+                page.event = try query.filter("event_id")
+                page.order = try query.filter("order_id")
                 return try request.read(
                     .feature(.openRefunds(page)), query, byDefault: .linearizable)
             },

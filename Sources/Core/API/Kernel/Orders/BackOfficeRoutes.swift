@@ -72,24 +72,3 @@ extension NamedSchema {
 extension DescribedParameter {
     static let orderFilter = DescribedParameter("order_id", .string)
 }
-
-extension QueryParameters {
-    /// The id in a parameter that narrows a released list. Nil if it is missing or invalid.
-    func filter<Kind>(_ name: StaticString) -> ResourceID<Kind>? {
-        (try? text(name)).flatMap { ResourceID($0) }
-    }
-}
-
-extension Request {
-    /// The same, with a warning for an invalid value. That is no error, because a program that is
-    /// older than the parameter may use its name for something else.
-    mutating func filter<Kind>(_ name: StaticString, _ query: QueryParameters) -> ResourceID<Kind>?
-    {
-        let id: ResourceID<Kind>? = query.filter(name)
-        if id == nil, query.parameters.contains(where: { $0.name == "\(name)" }) {
-            incoming.decoding.ignored.addInvalid(
-                "\(name)", .invalid("\(name)", "must be one id"), wasAccepted: true)
-        }
-        return id
-    }
-}

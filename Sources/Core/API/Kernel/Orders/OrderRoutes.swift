@@ -16,7 +16,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let order = try request.id(.order) as OrderID
                 let query = try request.query()
-                request.incoming.wantsOrderHistory = (try? query.text("expand")) == "history"
+                request.incoming.wantsOrderHistory = try query.has("expand", "history")
                 return try request.read(.order(order), query, byDefault: .linearizable)
             },
             Route(
@@ -30,16 +30,6 @@ extension RouteGroup {
                 guard change.user == nil || request.incoming.isByOrganizer else {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
-                }
-                // Setting `user_id` hands all seats over to that user, so a body that names only
-                // some seats is rejected. The check needs the order's seats. The first time, it
-                // returns a read of the order. Once that is answered, this closure runs again, and
-                // the check throws or returns nil (see `DecodingState`).
-                if let user = change.user,
-                    let orderRead = try request.requireAllSeatsOrReadOrder(
-                        change.seats, of: order, for: user)
-                {
-                    return orderRead
                 }
                 return .write(
                     .giveOrder(
@@ -96,7 +86,7 @@ extension RouteGroup {
 
     private static let eventOrderParameters = [
         DescribedParameter("status", .oneOf(OrderStatus.all.map(\.apiName))),
-        DescribedParameter("q", .anyText(bytesMax: QueryParameters.searchBytesMax)),
+        DescribedParameter("q", .anyText(bytesMin: 1, bytesMax: QueryParameters.searchBytesMax)),
         .orderFilter, DescribedParameter("seat_id", .string), .limit(QueryParameters.pageSizes),
         .cursor,
     ]
@@ -107,16 +97,10 @@ extension RouteGroup {
 private struct OrderChangeBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
-    /// Any seats that the body names, although this route has no field for seats.
-    var seats = WholeOrderCheck()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
-        annotations.visit(&fields, isChange: true)
-    }
-
-    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
-        try seats.inspect(field)
+        annotations.visit(&fields)
     }
 
     func check() throws(Problem) {
@@ -126,8 +110,7 @@ private struct OrderChangeBody: RequestBody {
 
 extension Request {
     fileprivate mutating func readEventOrders() throws(Problem) -> Decision {
-        _ = filter("order_id", try query()) as OrderID?
-        return try read(.eventOrders(try incoming.eventOrderQuery()), byDefault: .linearizable)
+        try read(.eventOrders(try incoming.eventOrderQuery()), byDefault: .linearizable)
     }
 }
 
@@ -144,9 +127,9 @@ extension Incoming {
         // them.
         query.isTable = wantsCSV
         query.hasMovements = endpoint == .listEventPayments && !query.isTable
-        query.filter = OrderFilter(
-            order: parameters.filter("order_id"),
-            seat: (try? parameters.text("seat_id"))?.normalized.nilIfEmpty)
+        let seat = try parameters.text("seat_id")?.normalized
+        guard seat != "" else { throw .invalid("seat_id", "must not be empty") }
+        query.filter = OrderFilter(order: try parameters.filter("order_id"), seat: seat)
         let search = try parameters.search()
         if !search.words.isEmpty { query.search = OrderSearch(search.text) }
         return query

@@ -64,8 +64,7 @@ extension Rendering {
         guard case .outcome(.feature(.disputeAbovePayment(let paid, let currency))) = answer else {
             return nil
         }
-        var warned = incoming
-        warned.decoding.ignored.addRemark(
+        let warned = incoming.warning(
             "the dispute's amount is above the payment's \(paid) \(currency) (in minor units)")
         return warned.json(.ok, .disputeReceipt, incoming.parameter)
     }

@@ -16,7 +16,7 @@ struct PurchaseBody: RequestBody {
     private(set) var key: String?
     private var paid: PaidBody?
     private var paying: PayingBody?
-    private(set) var expectedAmount: ExpectedAmount?
+    private(set) var expectedAmount: Int64?
     private(set) var annotations = AnnotationFields()
 
     init() {}
@@ -27,16 +27,15 @@ struct PurchaseBody: RequestBody {
         fields.nullable("idempotency_key", &key, .id)
         fields.optional("paid", &paid, .object(PaidBody(), .moneyTaken))
         fields.optional("paying", &paying, PayingKind())
-        fields.ignoringIfInvalid {
-            $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
-        }
+        fields.nullable("expected_amount", &expectedAmount, .expectedAmount)
         annotations.visit(&fields)
     }
 
     func check() throws(Problem) {
         guard [token != nil, paid != nil, paying != nil].count(where: \.self) <= 1 else {
-            throw Problem(
-                .invalidField, "Send only one of payment_token, paid and paying.")
+            throw .unprocessable(
+                paying == nil ? "paid" : "paying",
+                "is one way to pay too many; send only one of payment_token, paid and paying")
         }
         // Reject a card number, so that it is never stored. Anyone who stores one must protect it
         // as the card companies demand (PCI DSS 3.5).
@@ -72,6 +71,11 @@ struct PurchaseBody: RequestBody {
     }
 }
 
+extension FieldKind where Self == IntegerKind<Int64> {
+    /// What a client believes the price to be. An exchange for cheaper seats has a negative price.
+    static var expectedAmount: Self { IntegerKind(-Int64.max...Int64.max) }
+}
+
 /// `"paid": {"method", "reference", "amount", "currency"}`
 private struct PaidBody: RequestBody {
     var method = ""
@@ -97,7 +101,7 @@ private struct PayingBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("seconds", &seconds, IntegerKind(1...PurchaseForm.payLaterSecondsMax))
-        fields.ignoringIfInvalid { $0.nullable("reservation", &isPayLater, .flag) }
+        fields.nullable("reservation", &isPayLater, .flag)
     }
 
     func form() throws(Problem) -> PurchaseForm {
@@ -134,15 +138,13 @@ extension Request {
         let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
         let form = try purchase.form(of: incoming)
-        let amount = try expectedAmount(purchase.expectedAmount)
         let (paymentBits, orderBits) = (random(), random())
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(
                 hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
                 orderBits: orderBits)
             payment.annotations = purchase.annotations.additions
-            payment.fallsBackToHoldsEmail = purchase.annotations.hadInvalidEmail
-            payment.expectedAmount = amount
+            payment.expectedAmount = purchase.expectedAmount
             return .purchase(payment)
         }
         // The idempotency key may be in the body or the header. If it is in both, they must agree.

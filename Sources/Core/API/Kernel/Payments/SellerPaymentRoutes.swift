@@ -28,21 +28,8 @@ extension RouteGroup {
                         .notFound, "This is a refund. Report it to POST /payments/{id}/payout.")
                 }
                 let payment: PaymentID = try request.id(.payment)
-                let outcome = try request.body(PaymentOutcomeBody())
-                var report = SettlePayment(
-                    payment: payment, isPaid: outcome.isPaid, reference: outcome.reference ?? "",
-                    method: outcome.method)
-                report.expectedAmount = try request.expectedAmount(
-                    outcome.expectedAmount, applies: outcome.isPaid)
-                if outcome.isPaid, outcome.refundsIfUnused == true {
-                    guard !report.reference.isEmpty else {
-                        throw .invalid("reference", "is required with refund_if_unused")
-                    }
-                    report.refundsIfUnused = true
-                    // Older nodes can't take this report, with or without its other fields.
-                    request.incoming.decoding.newField = nil
-                }
-                return .write(.settlePayment(report))
+                return .write(
+                    .settlePayment(try request.body(PaymentOutcomeBody()).report(payment)))
             },
             Route(
                 .payOutRefund, .post, "/payments/{id}/refunded", [.id(RefundID.self)],
@@ -51,17 +38,10 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let refund: RefundID = try request.id(.refund)
                 let body = try request.body(PayoutBody())
-                // During an upgrade, some nodes may not know a field yet. The request is then
-                // decoded again without the field that `newField` names.
-                if body.method != nil { request.incoming.decoding.newField = "method" }
-                // `expectedAmount` may overwrite `newField` with `expected_amount`. That is
-                // intended: of the two fields it is the newer one, so older nodes may know `method`
-                // without it.
-                let amount = try request.expectedAmount(body.expectedAmount)
                 return .write(
                     .payOutRefund(
                         refund, reference: body.reference ?? "", method: body.method,
-                        expectedAmount: amount))
+                        expectedAmount: body.expectedAmount))
             },
             reportPayout, reportDispute,
         ],
@@ -80,7 +60,8 @@ extension RouteGroup {
 private struct PaymentOutcomeBody: RequestBody {
     var isPaid = false
     var reference, method: String?
-    var expectedAmount: ExpectedAmount?
+    var expectedAmount, amount: Int64?
+    var currency: String?
     var refundsIfUnused: Bool?
 
     mutating func visitFields(_ fields: inout BodyReader) {
@@ -88,25 +69,45 @@ private struct PaymentOutcomeBody: RequestBody {
             "status", &isPaid,
             .choice([("succeeded", true), ("failed", false)], "must be succeeded or failed"))
         fields.nullable("reference", &reference, .idOrEmpty)
-        fields.ignoringIfInvalid {
-            $0.nullable("method", &method, .id)
-            $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
-            $0.nullable("refund_if_unused", &refundsIfUnused, .flag)
+        fields.nullable("method", &method, .id)
+        fields.nullable("expected_amount", &expectedAmount, .expectedAmount)
+        fields.nullable("refund_if_unused", &refundsIfUnused, .flag)
+        fields.nullable("amount", &amount, .expectedAmount)
+        fields.nullable("currency", &currency, CurrencyKind(isNormalized: false))
+    }
+
+    func check() throws(Problem) {
+        if let amount, let expectedAmount, amount != expectedAmount {
+            throw .unprocessable("amount", "differs from expected_amount")
         }
+    }
+
+    func report(_ payment: PaymentID) throws(Problem) -> SettlePayment {
+        var report = SettlePayment(
+            payment: payment, isPaid: isPaid, reference: reference ?? "", method: method)
+        // A failure moves no money, so there is nothing to compare or to refund.
+        guard isPaid else { return report }
+        report.expectedAmount = expectedAmount ?? amount
+        report.expectedCurrency = currency
+        if refundsIfUnused == true {
+            guard !report.reference.isEmpty else {
+                throw .invalid("reference", "is required with refund_if_unused")
+            }
+            report.refundsIfUnused = true
+        }
+        return report
     }
 }
 
 /// `POST /payments/{id}/refunded`
 private struct PayoutBody: RequestBody {
     var reference, method: String?
-    var expectedAmount: ExpectedAmount?
+    var expectedAmount: Int64?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("reference", &reference, .idOrEmpty)
-        fields.ignoringIfInvalid {
-            $0.nullable("method", &method, .id)
-            $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
-        }
+        fields.nullable("method", &method, .id)
+        fields.nullable("expected_amount", &expectedAmount, .expectedAmount)
     }
 }
 
@@ -136,7 +137,7 @@ extension Incoming {
     /// - Returns: the request with the warning, or nil if there is nothing new to warn of.
     package func warningOfSecondCharge(for order: OrderView, body: [UInt8]) -> Incoming? {
         guard endpoint == .purchase || endpoint == .settlePayment, isBySeller,
-            !decoding.ignored.hasReference, let sent = try? reference(in: body), !sent.isEmpty
+            !hasWarning, let sent = try? reference(in: body), !sent.isEmpty
         else { return nil }
         let paid = (order.formerPayments + order.payments).filter {
             $0.status == .succeeded && $0.involvesMoney
@@ -146,10 +147,10 @@ extension Incoming {
         guard let recorded = paid.first(where: { !$0.isSurplus }) ?? paid.first,
             !paid.contains(where: { $0.reference == sent })
         else { return nil }
-        var incoming = self
-        incoming.decoding.ignored.addReference(
-            endpoint == .purchase ? "paid.reference" : "reference", recorded: recorded.reference)
-        return incoming
+        let name = endpoint == .purchase ? "paid.reference" : "reference"
+        return warning(
+            "ignored field \"\(name)\"; the recorded reference is \"\(recorded.reference.inASCII)\""
+        )
     }
 
     private func reference(in body: [UInt8]) throws(JSONError) -> String? {
@@ -160,5 +161,18 @@ extension Incoming {
             try json.beginObject()
         }
         return try json.skip(toMember: "reference") ? json.string() : nil
+    }
+}
+
+extension String {
+    /// The text with JSON's escapes for everything but printable ASCII, so that it fits a header.
+    fileprivate var inASCII: String {
+        utf16.map { unit in
+            switch unit {
+            case 0x22, 0x5C: "\\\(Unicode.Scalar(UInt8(unit)))"
+            case 0x20...0x7E: "\(Unicode.Scalar(UInt8(unit)))"
+            default: "\\u" + ("000" + String(unit, radix: 16)).suffix(4)
+            }
+        }.joined()
     }
 }

@@ -62,9 +62,12 @@ private struct BlockBody: RequestBody {
             throw .invalid("blocked", "is missing")
         }
         // Unblocked seats go on public sale, whatever allotment they were in.
+        guard isBlocked || allotment == nil else {
+            throw .unprocessable("allotment", "can't be combined with \"blocked\": false")
+        }
         return .setBlocked(
             event: event, seats: seats, target: isBlocked ? .blocked : .available,
-            allotment: isBlocked ? allotment : nil)
+            allotment: allotment)
     }
 }
 
@@ -92,11 +95,7 @@ extension Request {
 extension QueryParameters {
     /// The requested form of a seat map.
     fileprivate func seatMapForm(accept: [ArraySlice<UInt8>]) throws(Problem) -> SeatMapForm {
-        switch try text("include") {
-        case nil: return .full
-        case "availability"?: break
-        case _?: throw .invalid("include", "must be availability")
-        }
+        guard try has("include", "availability") else { return .full }
         // Without the header, or with */*, the answer is JSON.
         let binary = MediaType.quality(
             type: "application", subtype: "octet-stream", accept: accept)

@@ -50,12 +50,12 @@ private struct VenueChangeBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &name, .name)
         fields.removable("time_zone", &timeZone, TimeZoneKind())
-        fields.ignoringIfInvalid { $0.removable("address", &address, .address) }
+        fields.removable("address", &address, .address)
     }
 
     func check() throws(Problem) {
         guard name == nil, timeZone == nil, address == nil else { return }
-        throw .invalid("time_zone", "is required without name; a venue's seats can't be changed")
+        throw .invalid("time_zone", "is required if nothing else is changed")
     }
 }
 

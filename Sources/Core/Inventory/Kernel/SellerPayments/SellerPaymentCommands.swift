@@ -53,6 +53,8 @@ package struct SettlePayment: Hashable, Sendable {
     package var method: String?
     /// The money that the seller is taking. If the payment has another amount, nothing is booked.
     package var expectedAmount: Int64?
+    /// The currency that the seller has named, until the leader has compared it with the payment's.
+    @Rare package var expectedCurrency: String?
     /// True if money that buys nothing becomes due back, instead of being refused. Otherwise nil.
     package var refundsIfUnused: Bool?
     /// See `Command.inheriting`.

@@ -203,9 +203,6 @@ package struct NewPayment: Sendable {
     package var paymentBits: UInt128
     package var orderBits: UInt128
     @Rare package var annotations: Annotations?
-    /// Whether the request had an invalid email address, which was dropped. The order then keeps
-    /// the hold's address, unless the request names another holder.
-    package var fallsBackToHoldsEmail = false
     /// The price that the buyer was shown.
     package var expectedAmount: Int64?
     package init(

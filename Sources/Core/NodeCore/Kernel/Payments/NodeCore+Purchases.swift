@@ -74,14 +74,6 @@ extension NodeCore {
             deadline: configuration.paymentDeadline)
         command.annotations = readable(payment.annotations)
         command.expectedAmount = payment.expectedAmount
-        // The request's email address was invalid, and was dropped. Keep the hold's address
-        // instead, unless the request names another person. If at most one of them has a name,
-        // `first` and `last` are the same, too.
-        if payment.fallsBackToHoldsEmail, isOurs(payment.hold) {
-            let holder = inventory.hold(payment.hold)?.terms?.annotations.holder
-            let names = [holder, command.annotations?.holder].compactMap { $0?.name?.lowercased() }
-            if names.first == names.last { command.annotations?.holder?.email = holder?.email }
-        }
         switch payment.form {
         case .token(let token):
             if !takesOwnPayments { command.token = token }

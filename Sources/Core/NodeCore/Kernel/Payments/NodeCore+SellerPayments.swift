@@ -25,6 +25,14 @@ extension NodeCore {
 
     /// Plans a seller's report that they have collected a payment, or have failed to.
     mutating func plan(_ report: SettlePayment) -> Plan {
+        var report = report
+        // A payment's currency never changes, so the log needn't have it. With another currency,
+        // the command expects an amount that no payment has, and is refused like any wrong amount.
+        if let currency = report.expectedCurrency.take(), isOurs(report.payment),
+            inventory.payment(report.payment)?.currency != currency
+        {
+            report.expectedAmount = -Int64.max
+        }
         guard report.refundsIfUnused == nil || members.featureLevel.relaysProviders else {
             return .answer(.unavailable(.membersAreOlder))
         }
