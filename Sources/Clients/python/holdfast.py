@@ -195,7 +195,7 @@ class HoldFields(Annotations, total=False):
     # - sections: The ids of the sections to choose from. By default, these are all sections with
     #   seats, or standing places if the venue has nothing else.
     # - price_max: The highest price of a seat with the default ticket type, in minor units.
-    # - price_min: The lowest such price. Only holds take it, and wishes ignore it.
+    # - price_min: The lowest such price. Only holds take it, and wishes don't.
     # - together: If true, which is the default, the seats must be neighbours in one row. If false
     #   and there are no such seats, you get those nearest to one another.
     # - accessible: How many of the seats must be wheelchair places, or true for as many as
@@ -737,7 +737,7 @@ class OwedRefund(OpenRefund):
     """Money that hasn't reached the buyer, with the order that owes it."""
 
     # The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
-    # order. Version 0.4.0 doesn't send it.
+    # order.
     payment_id: NotRequired[str]
     # The ISO 4217 code of the currency, such as `EUR`.
     currency: str

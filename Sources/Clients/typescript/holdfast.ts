@@ -139,7 +139,7 @@ export interface HoldFields extends Annotations {
     sections?: string[];
     /** The highest price of a seat with the default ticket type, in minor units. */
     price_max?: number;
-    /** The lowest such price. Only holds take it, and wishes ignore it. */
+    /** The lowest such price. Only holds take it, and wishes don't. */
     price_min?: number;
     /**
      * If true, which is the default, the seats must be neighbours in one row. If false and there
@@ -701,7 +701,7 @@ export interface PayoutState {
 export interface OwedRefund extends OpenRefund {
   /**
    * The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
-   * order. Version 0.4.0 doesn't send it.
+   * order.
    */
   payment_id?: string;
   /** The ISO 4217 code of the currency, such as `EUR`. */

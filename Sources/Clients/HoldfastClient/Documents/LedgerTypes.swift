@@ -93,7 +93,7 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
     /// That person's name and address, if the order had them.
     public let holder: Holder?
     /// The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
-    /// order. Version 0.4.0 doesn't send it.
+    /// order.
     public let paymentID: String?
     /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String

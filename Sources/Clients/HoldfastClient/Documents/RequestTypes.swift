@@ -64,7 +64,7 @@ public struct HoldFields: Encodable, Hashable, Sendable {
         public var sections: [String]?
         /// The highest price of a seat with the default ticket type, in minor units.
         public var priceMax: Int64?
-        /// The lowest such price. Only holds take it, and wishes ignore it.
+        /// The lowest such price. Only holds take it, and wishes don't.
         public var priceMin: Int64?
         /// If true, which is the default, the seats must be neighbours in one row. If false and
         /// there are no such seats, you get those nearest to one another.
