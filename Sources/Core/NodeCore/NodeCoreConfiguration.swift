@@ -90,7 +90,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var expiryStep = ExpireDue(limit: 1_024)
     /// When past events are removed, and in steps of which size.
     package var retirement = RetentionPolicy(
-        archiveAge: .seconds(30 * 86_400), purgeAge: .seconds(400 * 86_400), stepMax: 256)
+        archiveAge: .seconds(30 * 86_400), purgeAge: RetentionPolicy.forever, stepMax: 256)
     package var coldOrders = ColdOrderLimits()
     /// Hashes of the settings that all members should share. Peers compare them with their own.
     package var settingDigests: [UInt64] = []

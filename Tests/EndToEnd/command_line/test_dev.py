@@ -357,7 +357,7 @@ def test_a_sale_opens_and_its_waiting_room_admits_at_its_rate(dev):
     dev.advance(YEAR)
 
 
-def test_events_are_archived_and_forgotten_and_the_node_stays_healthy():
+def test_events_are_archived_and_their_books_are_kept_and_the_node_stays_healthy():
     with dev_node() as dev:
         event = dev.event()
         order = dev.buy(event, paid=CASH)
@@ -365,7 +365,8 @@ def test_events_are_archived_and_forgotten_and_the_node_stays_healthy():
         assert refusal(dev.buyer.seat_map, event).code == "event_archived"
         assert dev.status(order) == "confirmed"
         dev.advance(49 * YEAR)
-        assert refusal(dev.buyer.event, event).code == "not_found"
+        assert dev.status(order) == "confirmed"
+        assert [row["amount"] for row in dev.ask("GET", "/ledger")["data"]] == [4500]
         assert "must be at most" in str(refusal(dev.advance, YEAR).body)
         assert dev.status(dev.buy(dev.event(), paid=CASH)) == "confirmed"
         assert dev.ask("GET", "/readyz") == {"status": "ready"}

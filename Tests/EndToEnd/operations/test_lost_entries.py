@@ -108,12 +108,12 @@ class Outage:
 
 
 @pytest.fixture
-def outage(tmp_path):
+def outage(tmp_path, request):
     with Cluster(tmp_path / "cluster") as shop:
-        yield Outage(shop)
+        yield Outage(shop, wait=getattr(request, "param", None))
 
 
-def test_sale_survives_if_the_other_copy_returns_within_a_minute(outage):
+def test_sale_survives_when_the_other_copy_returns(outage):
     wait_until(lambda: "may have lost its last entries" in outage.log(outage.torn), "the doubt")
     with pytest.raises(HoldfastError):
         buy(outage.shop, Client(outage.others, outage.shop.key, timeout=4))
@@ -123,6 +123,7 @@ def test_sale_survives_if_the_other_copy_returns_within_a_minute(outage):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("outage", [2], indirect=True)
 def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outage, tmp_path):
     shop, data = outage.shop, outage.data(outage.keeper)
     buy(shop)
@@ -174,9 +175,9 @@ def test_node_that_returns_too_late_with_only_a_hold_drops_it_and_rejoins(tmp_pa
 
 
 @pytest.mark.slow
-def test_node_that_waits_forever_goes_on_once_it_is_restarted_with_a_number(tmp_path):
+def test_node_in_doubt_waits_until_it_is_restarted_with_a_limit(tmp_path):
     with Cluster(tmp_path / "cluster") as shop:
-        outage = Outage(shop, wait='"forever"')
+        outage = Outage(shop)
         await_wait(shop, outage.torn, outage.keeper)
         with pytest.raises(HoldfastError):
             buy(shop, Client(outage.others, shop.key, timeout=70))
@@ -267,6 +268,8 @@ def test_late_node_in_doubt_does_not_prolong_the_wait(tmp_path):
         shop.do("kill", str(leader))
         for number in [*early[1:], leader]:
             tear_a_write(shop.folder / f"node-{number}")
+        for number in [*early, leader]:
+            set_wait(shop.folder / f"node-{number}", 60)
         for number in early:
             shop.do("start", str(number))
         begin = time.monotonic()

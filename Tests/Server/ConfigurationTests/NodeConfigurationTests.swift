@@ -55,6 +55,15 @@ import Testing
         #expect(configuration.warnings.isEmpty)
     }
 
+    @Test(arguments: ["history_days", "doubt_wait_seconds"])
+    func limitsThatLoseDataAreForeverUnlessSet(key: String) throws {
+        #expect(try load([key: "\"forever\""]) == load())
+        #expect(try load([key: "400"]) != load())
+        #expect(
+            refusal([key: "\"always\""])?.reason
+                == .wrongType(expected: "a whole number, or \"forever\""))
+    }
+
     @Test func apiKeysAreRead() throws {
         let digest = SHA256.digest(Array("secret key".utf8))
         let text = Hex.encode(digest.bytes)

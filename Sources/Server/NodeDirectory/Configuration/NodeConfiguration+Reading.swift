@@ -96,7 +96,10 @@ extension NodeConfiguration {
             "election_timeout_max_ms", 50...120_000, .milliseconds, into: &elections.timeoutMax)
         try root.read(
             "disconnect_timeout_ms", 10...120_000, .milliseconds, into: &elections.disconnect)
-        core.raft.doubtTicks = try root.doubtTicks() ?? core.raft.doubtTicks
+        let ticksPerSecond = 1_000 / NodeCoreConfiguration.tick.rawValue
+        core.raft.doubtTicks =
+            try root.limit("doubt_wait_seconds", 0...86_400).map { Int($0 * ticksPerSecond) }
+            ?? .max
     }
 
     private mutating func readHolds(
@@ -118,7 +121,9 @@ extension NodeConfiguration {
         if sellersMax != api.seatsPerRequestMax { api.sellerSeatsPerRequestMax = sellersMax }
         try ttl.finish()
         try root.read("archive_after_days", 0...36_500, .days, into: &core.retirement.archiveAge)
-        try root.read("history_days", 0...36_500, .days, into: &core.retirement.purgeAge)
+        if let days = try root.limit("history_days", 0...36_500) {
+            core.retirement.purgeAge = .seconds(days * 86_400)
+        }
         try root.read("staleness_max_ms", 50...600_000, .milliseconds, into: &core.stalenessMax)
         try root.read("seatmap_max_age_seconds", 5...15, into: &api.seatMapMaxAgeSeconds)
     }
@@ -278,20 +283,18 @@ extension ConfigurationObject {
         return NodeID(UInt16(id))
     }
 
-    /// Reads `doubt_wait_seconds`, which is a number or "forever".
-    fileprivate mutating func doubtTicks() throws(ConfigurationError) -> Int? {
-        let key = "doubt_wait_seconds"
+    /// Reads a limit of time. Nil if it is missing, or "forever".
+    fileprivate mutating func limit(
+        _ key: String, _ range: ClosedRange<Int64>
+    ) throws(ConfigurationError) -> Int64? {
         // Reading the key twice would list it twice among the known ones.
         var copy = self
-        guard let text = try? copy.optionalText(key) else {
-            let ticksPerSecond = 1_000 / NodeCoreConfiguration.tick.rawValue
-            return try number(key, 0...86_400).map { Int($0 * ticksPerSecond) }
-        }
+        guard let text = try? copy.optionalText(key) else { return try number(key, range) }
         self = copy
         guard text == "forever" else {
             throw error(key, .wrongType(expected: "a whole number, or \"forever\""))
         }
-        return .max
+        return nil
     }
 
     /// Reads `data_dir`, without surrounding spaces. Version 0.1 took such spaces as part of the

@@ -25,6 +25,10 @@ package struct RetireEvent: Hashable, Sendable {
 
 /// How old events must be to be archived and purged.
 package struct RetentionPolicy: Hashable, Sendable {
+    /// The age that no event reaches, because it counts from the event's creation at the earliest.
+    /// It is the longest one that members of 0.7.0 know, so they keep everything, too.
+    package static let forever = Milliseconds.seconds(36_500 * 86_400)
+
     /// The time from an event's end until it is archived, and until it is purged.
     package var archiveAge: Milliseconds
     package var purgeAge: Milliseconds
