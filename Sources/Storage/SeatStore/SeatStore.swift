@@ -38,6 +38,13 @@ package final class SeatStore {
         shard.isSystem ? shards.count - 1 : Int(shard.rawValue)
     }
 
+    /// The highest feature level of an entry in the files. Nil below level 9.
+    package func storedLevel() throws(StoreError) -> FeatureLevel? {
+        let system = self[.system]
+        guard system.format >= AgreementTable.format else { return nil }
+        return try AgreementTable.level(in: system.connection)
+    }
+
     /// Every shard's rows, even the old orders that startup skips, in the order of `shards`.
     package func loadAll() throws(StoreError) -> [ShardImage] {
         try loadAll { shard throws(StoreError) in try shard.load() }

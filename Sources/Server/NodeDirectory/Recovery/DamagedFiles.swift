@@ -117,6 +117,11 @@ extension DataDirectory {
         return successor
     }
 
+    /// Whether a startup was interrupted while it replaced this node.
+    func isReplacing(_ identity: DirectoryIdentity) -> Bool {
+        FileSystem.exists("\(path)/\(Self.successorName(after: identity))")
+    }
+
     /// Resumes a replacement that an earlier start began.
     /// - Returns: the directory's identity.
     private func finishReplacement(
@@ -221,13 +226,13 @@ extension DataDirectory {
 extension DirectoryIdentity {
     /// Whether the node joined a cluster (`.none`), or founded it with others. Those members may
     /// have the data that is lost here.
-    fileprivate var hasPeers: Bool { bootstrap == .none || bootstrap.ids.count > 1 }
+    var hasPeers: Bool { bootstrap == .none || bootstrap.ids.count > 1 }
 }
 
 extension StartError {
     /// Whether synced data has been lost. A disk error, another node's files and a newer version's
     /// files don't count.
-    fileprivate var isDamage: Bool {
+    var isDamage: Bool {
         switch self {
         case .log(_, .missing), .log(_, .damaged), .inventory, .distrusted: true
         // A shard needs entries that the log has dropped, so its disk has lost synced data.

@@ -74,7 +74,7 @@ package struct RecoveredNode<D: Disk> {
         }
         store = HandOver(files)
         try catchUp(directory)
-        try checkLevel(directory.configuration)
+        try directory.checkLevel(inventory.appliedLevel)
         try checkMembers(directory)
         calls = CallID.recent(through: committed) { index in
             index > log.base.index ? try? log.read(from: index, bytesMax: 0).first : nil
@@ -117,19 +117,6 @@ package struct RecoveredNode<D: Disk> {
         guard let segment = error.segment else { return nil }
         for shard in files.shards { _ = try? shard.checkpoint() }
         return DispensableFiles(last: segment, durable: files.durableIndex)
-    }
-
-    /// Refuses to start if `feature_level_max` is below the cluster's feature level, because the
-    /// node would halt at the next entry.
-    private func checkLevel(_ configuration: NodeConfiguration) throws(StartError) {
-        let reached = inventory.appliedLevel
-        let allowed = configuration.core.featureLevel
-        guard reached > allowed else { return }
-        guard reached <= .current else { throw .newerLevel(reached) }
-        throw .configuration(
-            configuration.error(
-                "feature_level_max", "\(allowed.rawValue)",
-                "the cluster is already at level \(reached.rawValue) and can't go back"))
     }
 
     /// Checks that this version can read every list of members in the files and the log. If the

@@ -30,7 +30,11 @@ package struct StartCheck {
             errors.append("\(error)")
         }
         do throws(StartError) {
-            isInitialised = try DataDirectory(of: configuration).presentIdentity() != nil
+            let directory = DataDirectory(of: configuration)
+            if let identity = try directory.presentIdentity() {
+                isInitialised = true
+                if errors.isEmpty { try directory.checkData(of: identity) }
+            }
         } catch {
             errors.append("\(error)")
         }

@@ -57,7 +57,11 @@ enum AgreementTable: TableGroup {
     }
 
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
-        image.level = try agreement.load(connection).first
+        image.level = try level(in: connection)
+    }
+
+    static func level(in connection: Connection) throws(StoreError) -> FeatureLevel? {
+        try agreement.load(connection).first
     }
 }
 

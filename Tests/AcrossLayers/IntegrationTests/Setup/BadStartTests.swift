@@ -76,16 +76,37 @@ extension ClusterTests {
         @Test func featureLevelBelowTheClustersIsRefused() throws {
             try withCluster(.one) { cluster in
                 _ = try Sale(in: cluster)
+                let config = try cluster.files.variant(
+                    of: 1, settings: ["feature_level_max": "15"])
+                func expectRefusal(by command: String) throws {
+                    let result = try Program.run([command, "--config", config])
+                    #expect(result.exitCode == 1)
+                    #expect(
+                        result.errors.contains(
+                            "feature_level_max is \"15\": the cluster is already at level"))
+                }
+                try expectRefusal(by: "check")
                 let flushed = try cluster.ask(.post("/cluster/flush").asAdmin, of: 1)
                 #expect(flushed.status == 204)
                 try cluster.kill([1])
-                let config = try cluster.files.variant(
-                    of: 1, settings: ["feature_level_max": "8"])
-                let result = try Program.run(["serve", "--config", config])
-                #expect(result.exitCode == 1)
-                #expect(
-                    result.errors.contains(
-                        "feature_level_max is \"8\": the cluster is already at level"))
+                for command in ["check", "serve"] { try expectRefusal(by: command) }
+            }
+        }
+
+        @Test(arguments: ["wal", "shards/00.sqlite"])
+        func checkAndServeRefuseALoneNodeThatHasLostFiles(_ name: String) throws {
+            try withCluster(.one) { cluster in
+                _ = try Sale(in: cluster)
+                try cluster.kill([1])
+                let config = cluster.files.config(of: 1)
+                #expect(try Program.run(["check", "--config", config]).exitCode == 0)
+                try FileManager.default.removeItem(
+                    atPath: "\(cluster.files.dataFolder(of: 1))/\(name)")
+                for command in ["check", "serve"] {
+                    let result = try Program.run([command, "--config", config])
+                    #expect(result.exitCode == 1, "\(command)")
+                    #expect(result.errors.contains("No other node has this data"), "\(command)")
+                }
             }
         }
 
