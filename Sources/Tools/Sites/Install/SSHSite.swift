@@ -80,6 +80,7 @@ final class SSHSite: SiteAccess {
         }
         machine.edge = lines("edge").first.flatMap(Machine.Edge.init) ?? .missing
         machine.version = reports["version"]?.asText ?? ""
+        machine.runningLevel = lines("level").first.flatMap { UInt16($0) }
         machine.hasData = reports["data"] != nil
         machine.readyURLs = Set(lines("ready"))
         return machine

@@ -23,6 +23,18 @@ struct InstallPlanTests {
         return try InstallPlan(changed, request)
     }
 
+    @Test(arguments: [(UInt16(14), true), (15, false)])
+    mutating func nodesFromBefore070AreNotRestartedOneByOne(level: UInt16, isRefused: Bool) {
+        request.restartsOldVersions = true
+        for id in view.machines.keys {
+            view.machines[id]?.running[.node]?.isOldVersion = true
+            view.machines[id]?.runningLevel = level
+        }
+        var reason = ""
+        do { _ = try plan() } catch { reason = "\(error)" }
+        #expect(isRefused ? reason.has("systemctl stop holdfast") : reason.isEmpty, "\(reason)")
+    }
+
     @Test(arguments: [
         (SiteFiles.backupSettings, "--keep-days 30", "--keep-days 30d", "--keep-days"),
         (SiteFiles.backupSettings, "http://10.0.0.2", "10.0.0.2", "not a node's URL"),

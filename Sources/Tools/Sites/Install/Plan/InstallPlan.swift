@@ -1,4 +1,5 @@
 import CommandSupport
+import Inventory
 import Primitives
 
 /// The steps that make a site's machines match its folder. A plan is a pure function of the request
@@ -166,6 +167,7 @@ struct InstallPlan {
         let included = changes.map(\.member)
         let stopped = changes.filter { $0.machine.running[.node] == nil }.map(\.member)
         let due = changes.filter { decideRestart(of: .node, after: $0) }.map(\.member)
+        if request.restore == nil, !(due + stopped).isEmpty { try checkRunningVersions() }
         for change in changes
         where due.contains(change.member) || change.writes(in: Service.node.folder) {
             // A restored node's new `cluster_id` doesn't fit the data that is there now.
@@ -190,6 +192,18 @@ struct InstallPlan {
         }
         for member in included { planUpdate(of: member) }
         if request.newNode == nil { try planOpening(of: included) }
+    }
+
+    /// A node that starts with this version can't talk to nodes from before 0.7.0.
+    private func checkRunningVersions() throws(CommandError) {
+        let old = view.included.filter {
+            $0.machine.runningLevel ?? .max < FeatureLevel.oldestWritten.rawValue
+        }
+        guard !old.isEmpty else { return }
+        throw CommandError(
+            "this version can't form a cluster with the one that runs on "
+                + "\(old.map(\.member.host).joined(separator: ", ")). Take a backup, run `systemctl "
+                + "stop holdfast` on every machine, and run this again with --restart.")
     }
 
     private var hasBegun: Bool {

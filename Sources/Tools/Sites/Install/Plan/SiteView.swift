@@ -104,6 +104,8 @@ struct Machine {
     var running: [Service: Process] = [:]
     var edge = Edge.missing
     var version = ""
+    /// The highest feature level of the program that its node runs.
+    var runningLevel: UInt16?
     /// Whether its node has a data directory.
     var hasData = true
     /// The nodes that it has found ready, by their URLs.
