@@ -1,10 +1,8 @@
 import HTTPProtocol
 import Testing
 
-/// Sales with the rows of feature levels 11 to 14, and the answers that never change.
+/// Sales with the rows of feature levels 11 to 15, and the answers that never change.
 enum KeptCashDesk {
-    static let level = 11
-
     /// A type for sellers only, a moved show, two pay-later orders, and a refund that is paid out.
     /// - Parameter key: distinguishes it from other sales in the cluster.
     static func play(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
@@ -31,7 +29,7 @@ enum KeptCashDesk {
         return try cluster.record(reads: orders + ["/events/\(sale.event)/log"])
     }
 
-    /// Needs level 12. An order is handed over while a refund is owed to its former holder, who is
+    /// An order is handed over while a refund is owed to its former holder, who is
     /// then paid out in cash.
     static func handOver(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
         let sale = try Sale(
@@ -51,7 +49,7 @@ enum KeptCashDesk {
         return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
     }
 
-    /// Needs level 14. A seat with its own price is paid twice. The second charge goes back at the
+    /// A seat with its own price is paid twice. The second charge goes back at the
     /// second attempt, and the first is disputed.
     static func chargeTwice(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
         let sale = try Sale(
@@ -74,5 +72,38 @@ enum KeptCashDesk {
             #""reference":"dp_1","status":"open","amount":2000,"payment_reference":"ch_1""#)
         let order = "/orders/\(try #require(begun["order_id"]?.text))"
         return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
+    }
+
+    /// Prices with categories change twice. A cash payment gets its reference later, and a refund
+    /// names that payment.
+    static func changePrices(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange]
+    {
+        let categories = #","price_categories":[{"name":"Standard","price":5000}]"#
+        let sale = try Sale(
+            in: cluster, key: "\(key) prices", startsAt: KeptSale.start, terms: categories, rows: 1,
+            seatsPerRow: 10)
+        try sale.change(
+            "",
+            #""prices":{"*":5000,"S-A-1..2":7500},"price_categories":[{"name":"Standard","#
+                + ##""price":5000},{"name":"Premium","price":7500,"color":"#7a0a8c"}]"##,
+            method: .patch)
+        let hold = try sale.hold(with: #""pick":{"quantity":1,"price_min":7500}"#, user: "lou")
+        try sale.change("", #""prices":{"*":5000,"S-A-1..3":7500}"#, method: .patch)
+        let begun = try sale.expect(
+            .post, "/reservations/\(hold)/commit", #""paying":{},"idempotency_key":"lou""#)
+        let payment = try #require(begun["payment_id"]?.text)
+        let order = "/orders/\(try #require(begun["order_id"]?.text))"
+        try sale.expect(.post, "/payments/\(payment)", #""status":"succeeded""#)
+        try sale.expect(
+            .post, "/payments/\(payment)",
+            #""status":"succeeded","refund_if_unused":true,"reference":"ch_\#(key)""#)
+        let refund = Call.post(order + "/refunds", #"{"amount":500,"payment_id":"\#(payment)"}"#)
+        let refunded = try cluster.persist(refund.asAdmin.with("Idempotency-Key", "r"))
+        let owed = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
+        try sale.expect(.post, "/payments/\(owed)/refunded", #""reference":"re_\#(key)""#)
+        let event = "/events/\(sale.event)"
+        return try cluster.record(reads: [
+            order, event, event + "/log", event + "/totals", "/orders/search?q=ch_\(key)",
+        ])
     }
 }

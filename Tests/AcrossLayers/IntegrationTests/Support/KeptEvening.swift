@@ -4,8 +4,6 @@ import Testing
 /// A sale with everything that feature level 9 and the file formats 13 to 15 store, and the answers
 /// that never change.
 struct KeptEvening {
-    static let level = 9
-
     private let sale: Sale
     private let key: String
     private var cluster: TestCluster { sale.cluster }

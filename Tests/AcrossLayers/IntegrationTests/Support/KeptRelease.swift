@@ -6,12 +6,13 @@ import Testing
 /// of a single-node cluster (configuration, secrets, data directory and backups) and the node's
 /// answers. `scripts/parts/keep-release` makes the next one.
 struct KeptRelease: CustomTestStringConvertible {
-    /// The release's commit.
+    /// The release's commit, or the archive's path below `Releases`.
     let name: String
+    var size = ClusterSize.one
 
     static let folder = ClusterFiles.repository.appending(
         path: "Tests/AcrossLayers/IntegrationTests/Releases")
-    static let all = names(endingIn: ending).map(KeptRelease.init)
+    static let all = names(endingIn: ending).map { KeptRelease(name: $0) }
     /// The first three releases had no `backup --follow`.
     static let withBackupFolder = all.filter {
         !["bb6ec39", "c3733d7", "15d7e71"].contains($0.name)
@@ -23,9 +24,6 @@ struct KeptRelease: CustomTestStringConvertible {
         return files.filter { $0.hasSuffix(ending) }.map { String($0.dropLast(ending.count)) }
             .sorted()
     }
-
-    /// The longest that a configuration allows, because tests run years after the sale.
-    static let historyDays = 36_500
 
     private static let ending = ".tar.gz"
     private static let backup = "backup.tar"
@@ -76,12 +74,13 @@ struct KeptRelease: CustomTestStringConvertible {
     func write(_ notes: Notes, _ files: ClusterFiles) throws {
         try files.folder.write(
             String(decoding: try JSONEncoder().encode(notes), as: UTF8.self), to: Self.notes)
-        for name in ["node-1/node.log", "node-1/variant.json", "provider.log"] {
-            try files.folder.remove(name)
-        }
         try FileManager.default.createDirectory(
-            at: Self.folder, withIntermediateDirectories: true)
-        try tar(["-czf", archive, "--owner=0", "--group=0", "-C", files.folder.path, "."])
+            at: URL(filePath: archive).deletingLastPathComponent(),
+            withIntermediateDirectories: true)
+        try tar([
+            "-czf", archive, "--owner=0", "--group=0", "--exclude=node.log",
+            "--exclude=variant.json", "--exclude=provider.log", "-C", files.folder.path, ".",
+        ])
     }
 
     static func backup(in files: ClusterFiles) -> String { files.folder.file(backup) }
@@ -91,15 +90,17 @@ struct KeptRelease: CustomTestStringConvertible {
 
     /// Unpacks the cluster's folder, and gives it new ports.
     func unpacked() throws -> (files: ClusterFiles, notes: Notes) {
-        let files = try ClusterFiles(.one)
+        let files = try ClusterFiles(size)
         try tar(["-xzf", archive, "-C", files.folder.path])
         let notes = try JSONDecoder().decode(
             Notes.self, from: Data(try files.folder.text(Self.notes).utf8))
-        var configuration = try files.folder.text("node-1/config.json")
-        for (old, new) in zip(notes.ports, files.ports) {
-            configuration = configuration.replacing(":\(old)", with: ":\(new)")
+        let ports = Dictionary(uniqueKeysWithValues: zip(notes.ports, files.ports))
+        for name in size.nodes.map({ "node-\($0)/config.json" }) {
+            let configuration = try files.folder.text(name).replacing(/:(\d+)/) { match in
+                UInt16(match.1).flatMap { ports[$0] }.map { ":\($0)" } ?? String(match.0)
+            }
+            try files.folder.write(configuration, to: name)
         }
-        try files.folder.write(configuration, to: "node-1/config.json")
         return (files, notes)
     }
 

@@ -105,12 +105,11 @@ extension TestCluster {
         return try #require(version.firstMatch(of: /commands (\d+)/).flatMap { Int($0.1) })
     }
 
-    /// A new cluster takes a moment to reach the level of its program. The first release has level
-    /// 3, and doesn't report it.
+    /// A new cluster takes a moment to reach the level of its program.
     func awaitFeatureLevel(_ level: Int) throws {
         _ = try eventually("the feature level is \(level)") {
             let reached = try nodes.map {
-                try ask(.get("/cluster/status"), of: $0)["feature_level"]?.integer ?? 3
+                try ask(.get("/cluster/status"), of: $0)["feature_level"]?.integer ?? 0
             }
             return reached.allSatisfy { $0 >= level } ? true : nil
         }

@@ -87,9 +87,7 @@ struct KeptSale {
         try sale.order(given, giveTo: "friend")
         try sale.order(part, cancel: #""seat_ids":["S-A-4"]"#)
         try sale.awaitRefunds()
-        if try cluster.programLevel() >= KeptShop.level {
-            try cluster.awaitMetric("holdfast_orders_shelved", of: 1, toBe: 2)
-        }
+        try cluster.awaitMetric("holdfast_orders_shelved", of: 1, toBe: 2)
         #expect(try cluster.persist(flush).status == 204)
         return try cluster.record(reads: [given, part].map { "/orders/\($0)" })
     }

@@ -4,8 +4,6 @@ import Testing
 /// A sale with the rows of feature level 10 and the file formats 16 and 18, and the answers that
 /// never change. `KeptSale.leavePast` leaves the shelved orders of format 17.
 struct KeptShop {
-    static let level = 10
-
     private let sale: Sale
     private let key: String
     private var cluster: TestCluster { sale.cluster }

@@ -1,8 +1,8 @@
 import HTTPProtocol
 import Testing
 
-/// A shop's program that makes every call with a body that a sale needs, and adds fields of its
-/// own. It records the requests that a release accepts. Add each new call under its feature level.
+/// A shop's program that makes every call with a body that a sale needs, as the manual shows it. It
+/// records the requests and a release's answers. Add each new call before a release is kept.
 struct ShopProgram {
     private let cluster: TestCluster
     private(set) var kept: KeptRequests
@@ -10,83 +10,61 @@ struct ShopProgram {
     private var event = ""
     private var seatsSold = 0
 
-    /// Each of these is sent in a request of its own, so that a release can refuse some of them.
-    private enum Own {
-        static let any = #""shop":{"id":7,"tags":["a"]},"trace_id":"t-1""#
-        static let venue = [#""timezone":"Europe/Berlin""#, #""time_zone":"CET+1","capacity":40"#]
-        static let event = [
-            #""published":true"#, #""draft":false"#, #""status":"published""#,
-            #""end_time":"22:00""#, #""ends_at":"22:00","listed":"yes","ticket_types":["adult"]"#,
-        ]
-        static let hold = [
-            #""holder_name":"Ann""#, #""amount":5000,"ticket":1"#, #""tickets":["adult"]"#,
-            #""holder":7,"reference":{"cart":1},"metadata":{"cart":{"id":1}}"#,
-            #""tickets":{"SEAT":"adult"}"#,
-        ]
-        static let cancellation = [
-            #""refund_reason":"2 guests ill""#, #""refund_id":4711"#, #""full_refund":true"#,
-            #""cancellation_fee":0"#, #""amount":5000"#, #""refund":"to the card""#,
-        ]
-    }
-
     init(in cluster: TestCluster) throws {
         self.cluster = cluster
         kept = KeptRequests(level: try cluster.programLevel())
         try cluster.awaitFeatureLevel(kept.level)
         try createEvents()
         try sell()
-        if kept.level >= 8 { try changeSales() }
-        if kept.level >= 9 { try runEvening() }
-        if kept.level >= 10 { try runShop() }
-        if kept.level >= 11 { try runBoxOffice() }
-        if kept.level >= 12 { try checkAmounts() }
-        if kept.level >= 14 { try runOwnCheckout() }
+        try changeSales()
+        try runEvening()
+        try runShop()
+        try runBoxOffice()
+        try checkAmounts()
+        try runOwnCheckout()
+        try sellByCategory()
         try send("GET", "/events/\(event)/seatmap?include=availability&consistency=linearizable")
     }
 
     private mutating func createEvents() throws {
         let hall =
-            #""name":"Hall","sections":[{"id":"S","name":"Stalls","floor":0,"rows":[{"id":"A","#
-            + #""note":"front","seats":{"from":1,"to":40,"step":1}}]}]"#
-        for own in Own.venue { venue = try text("venue_id", "POST", "/venues", hall, own) }
+            #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":[{"id":"A","#
+            + #""seats":{"from":1,"to":40}}]}]"#
+        venue = try text("venue_id", "POST", "/venues", hall)
         let show =
             #""name":"Concert","venue_id":"\#(venue)","starts_at":"2999-01-01T20:00:00Z","#
             + #""currency":"EUR","prices":{"*":5000}"#
-        for own in Own.event { event = try text("event_id", "POST", "/events", show, own) }
+        event = try text("event_id", "POST", "/events", show)
         try send("POST", "/events/\(event)/blocks", #""seat_ids":["S-A-40"],"blocked":true"#)
     }
 
     private mutating func sell() throws {
-        for own in Own.hold {
-            let hold = "/reservations/\(try self.hold(own: own))"
-            try send("PATCH", hold, #""extend_seconds":60"#, #""ttl":60,"amounts":[5000]"#)
-            try send("DELETE", hold)
-        }
-        for own in Own.cancellation {
-            let order = try buy(try hold())
-            try send("POST", "/orders/\(order)/cancel", "", own)
-            try send("GET", "/orders/\(order)")
-        }
+        let hold = "/reservations/\(try hold(with: #""metadata":{"cart":"1"}"#))"
+        try send("PATCH", hold, #""extend_seconds":60"#)
+        try send("DELETE", hold)
+        let order = try buy(try self.hold())
+        try send("POST", "/orders/\(order)/cancel", "")
+        try send("GET", "/orders/\(order)")
     }
 
     private mutating func changeSales() throws {
         let path = "/events/\(event)"
-        try send("PATCH", path, #""name":"Late concert""#, #""ends_at":"23:00","published":true"#)
+        try send("PATCH", path, #""name":"Late concert""#)
         try send("PUT", path + "/allotments/fans", #""code":"SNOW""#)
         let hold = try hold()
         try send("PATCH", "/reservations/\(hold)", #""add_seat_ids":["S-A-39"]"#)
         let order = "/orders/\(try buy(hold))"
-        try send("PATCH", order, #""user_id":"ben""#, #""holder":false,"holder_email":"b""#)
-        try send("POST", order + "/cancel", #""seat_ids":["S-A-39"]"#, #""amount":5000"#)
+        try send("PATCH", order, #""user_id":"ben""#)
+        try send("POST", order + "/cancel", #""seat_ids":["S-A-39"]"#)
         let invoice = try send(
             "POST", "/reservations/\(try self.hold())/commit",
-            #""paying":{"seconds":600,"terms":"net"},"idempotency_key":"invoice""#)
+            #""paying":{"seconds":600},"idempotency_key":"invoice""#)
         let payment = try #require(invoice?["payment"]?["payment_id"]?.text)
         try send("POST", "/payments/\(payment)", #""status":"succeeded","reference":"R-1""#)
         try send(
             "POST", path + "/reservations",
-            #""client_reservation_id":"pick","user_id":"cem","pick":{"quantity":2,"view":"good"}"#)
-        try send("PUT", path + "/queue", #""state":"paused""#, #""rejoin":"never","value":1"#)
+            #""client_reservation_id":"pick","user_id":"cem","pick":{"quantity":2}"#)
+        try send("PUT", path + "/queue", #""state":"paused""#)
         try send("POST", path + "/queue", #""user_id":"dee""#)
         try send("PUT", path + "/queue", #""state":"off""#)
     }
@@ -99,12 +77,12 @@ struct ShopProgram {
             "PUT", "/venues/\(venue)/drawing", #""size":[500,99],"seats":{"S":{"A":[\#(points)]}}"#)
         try send("POST", "/seating-plans", #""text":"Row,Seat\nA,1-4""#)
         try send("POST", "/keys", #""name":"gate","role":"door""#)
-        try send("PATCH", path, #""ticket_types":[{"id":"adult","name":"Adult","vat":7}]"#)
-        let hold = try hold(own: #""reference":17,"holder":{"name":"Ann","phone":"1"}"#)
+        try send("PATCH", path, #""ticket_types":[{"id":"adult","name":"Adult"}]"#)
+        let hold = try hold(with: #""reference":"17","holder":{"name":"Ann"}"#)
         let order = "/orders/\(try buy(hold))"
         let code = try #require(try send("GET", order)?["tickets"]?[0]?["code"]?.text)
         try send("POST", path + "/admissions", #""code":"\#(code)","gate":"North""#)
-        try send("POST", order + "/cancel", #""refund":1500"#, #""fee":3500"#)
+        try send("POST", order + "/cancel", #""refund":1500"#)
         try send("PUT", path + "/wishes", #""state":"open""#)
         try send("POST", path + "/wishes", #""user_id":"eva","pick":{"quantity":1,"price_max":1}"#)
     }
@@ -120,7 +98,7 @@ struct ShopProgram {
             #""closes_at":"2999-01-01T00:00:00Z","then":"public""#)
         try send("POST", "/keys", #""name":"north","role":"door","event_id":"\#(event)""#)
         let holder = #""holder":{"email":"ann@example.com","language":"de-CH"}"#
-        let order = "/orders/\(try buy(try hold(own: holder)))"
+        let order = "/orders/\(try buy(try hold(with: holder)))"
         try send("POST", path + "/resend", #""email":"ann@example.com""#)
         try send("POST", order + "/reissue", #""user_id":"ben","holder":{"name":"Ben"}"#)
         try send("POST", "/orders/\(try buy(try hold()))/refunds", #""amount":500"#)
@@ -183,48 +161,62 @@ struct ShopProgram {
             #""reference":"dp_1","status":"lost","amount":3000,"payment_reference":"ch_1""#)
     }
 
-    /// Holds the next seat. `SEAT` in `own` is replaced with its name.
-    private mutating func hold(own: String = Own.any) throws -> String {
+    private mutating func sellByCategory() throws {
+        let path = "/events/\(event)"
+        try send("PATCH", path, #""price_categories":[{"name":"Premium","price":7500}]"#)
+        let hold = try text(
+            "hold_id", "POST", path + "/reservations",
+            #""client_reservation_id":"best","user_id":"gil","#
+                + #""pick":{"quantity":1,"price_min":7500,"price_max":7500}"#)
+        let order = try send(
+            "POST", "/reservations/\(hold)/commit",
+            #""paid":{"method":"cash","reference":"R-4","amount":7500,"currency":"EUR"},"#
+                + #""idempotency_key":"best""#)
+        let (id, payment) = try (
+            #require(order?["order_id"]?.text),
+            #require(order?["payments"]?[0]?["payment_id"]?.text)
+        )
+        try send("POST", "/orders/\(id)/refunds", #""amount":500,"payment_id":"\#(payment)""#)
+        try send("GET", "/orders/search?q=R-4&consistency=linearizable")
+        try send("GET", path + "/orders?order_id=\(id)&consistency=linearizable")
+        try send("GET", path + "/totals?consistency=linearizable")
+    }
+
+    /// Holds the next seat.
+    private mutating func hold(with fields: String? = nil) throws -> String {
         seatsSold += 1
         let seat = "S-A-\(seatsSold)"
         return try text(
             "hold_id", "POST", "/events/\(event)/reservations",
-            #""client_reservation_id":"\#(seat)","user_id":"ann","seat_ids":["\#(seat)"]"#,
-            own.replacing("SEAT", with: seat))
+            #""client_reservation_id":"\#(seat)","user_id":"ann","seat_ids":["\#(seat)"]"#
+                + (fields.map { "," + $0 } ?? ""))
     }
 
     private mutating func buy(_ hold: String) throws -> String {
         try text(
             "order_id", "POST", "/reservations/\(hold)/commit",
-            #""payment_token":"tok_visa","idempotency_key":"pay-\#(seatsSold)""#,
-            #""holder":[],"token":"t""#)
+            #""payment_token":"tok_visa","idempotency_key":"pay-\#(seatsSold)""#)
     }
 
     private mutating func text(
-        _ member: String, _ method: String, _ path: String, _ fields: String, _ own: String
+        _ member: String, _ method: String, _ path: String, _ fields: String
     ) throws -> String {
-        try #require(try send(method, path, fields, own)?[member]?.text)
+        try #require(try send(method, path, fields)?[member]?.text)
     }
 
-    /// Sends a request. If the release refuses the shop's own fields, sends it again without them.
     /// - Parameter fields: nil for a request without a body.
     @discardableResult
     private mutating func send(
-        _ method: String, _ path: String, _ fields: String? = nil, _ own: String = Own.any
+        _ method: String, _ path: String, _ fields: String? = nil
     ) throws -> JSONValue? {
-        let bodies = fields.map { ["{\($0)\($0.isEmpty ? "" : ",")\(own)}", "{\($0)}"] } ?? [""]
-        var refusal = ""
-        for body in bodies {
-            var exchange = KeptRelease.Exchange(method: method, path: path, body: body)
-            if ["/venues", "/events", "/refunds", "/reissue"].contains(where: path.hasSuffix) {
-                exchange.key = "\(kept.exchanges.count)"
-            }
-            exchange = try exchange.asked(cluster)
-            refusal = exchange.answer
-            guard exchange.status < 300 else { continue }
-            kept.exchanges.append(exchange)
-            return try? JSONValue(parsing: Array(exchange.answer.utf8))
+        var exchange = KeptRelease.Exchange(
+            method: method, path: path, body: fields.map { "{\($0)}" } ?? "")
+        if ["/venues", "/events", "/refunds", "/reissue"].contains(where: path.hasSuffix) {
+            exchange.key = "\(kept.exchanges.count)"
         }
-        throw ClusterFailure("\(method) \(path): \(refusal)")
+        exchange = try exchange.asked(cluster)
+        try #require(exchange.status < 300, "\(method) \(path): \(exchange.answer)")
+        kept.exchanges.append(exchange)
+        return try? JSONValue(parsing: Array(exchange.answer.utf8))
     }
 }

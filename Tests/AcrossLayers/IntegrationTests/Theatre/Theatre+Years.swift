@@ -136,15 +136,13 @@ extension Theatre {
         try #require(try cluster.process(node).wait() == .exited(0))
     }
 
-    /// Restarts the nodes one after the other with another program.
+    /// Stops all nodes, and starts them with another program.
     func upgrade(to program: String) throws {
+        for node in cluster.nodes { try end(node) }
         cluster.program = program
         settings["shutdown_delay_ms"] = "0"
-        for node in cluster.nodes {
-            try end(node)
-            try start(node)
-            try cluster.awaitReady()
-        }
+        for node in cluster.nodes { try start(node) }
+        try cluster.awaitReady()
     }
 
     /// Restores a new cluster from a backup, and drops the old one.

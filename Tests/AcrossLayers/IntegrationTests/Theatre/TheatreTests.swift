@@ -21,7 +21,7 @@ extension ClusterTests {
 
         /// - `HOLDFAST_THEATRE_YEARS`: how many, with `HOLDFAST_THEATRE_SHOWS` each.
         /// - `HOLDFAST_THEATRE_RELEASES`: programs with which it begins, the oldest first. Each
-        ///   has a year, and is then upgraded under way.
+        ///   has a year, and is then stopped and upgraded.
         @Test(
             .enabled(if: environment["HOLDFAST_THEATRE_YEARS"] != nil, "scripts/soak decade asks"))
         func theatreRunsForManyYears() throws {

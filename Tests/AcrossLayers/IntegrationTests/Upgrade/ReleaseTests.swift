@@ -119,8 +119,7 @@ extension ClusterTests {
         }
 
         private static func restore(_ source: String, expecting: [KeptRelease.Exchange]) throws {
-            let files = try ClusterFiles(
-                .one, settings: ["shards": "2", "history_days": "\(KeptRelease.historyDays)"])
+            let files = try ClusterFiles(.one, settings: ["shards": "2"])
             let made = try Program.run([
                 "restore", source, "--config", files.config(of: 1), "--open",
             ])
@@ -141,15 +140,15 @@ extension ClusterTests {
             }
         }
 
-        @Test func everyReleaseHasBothFilesAndRequests() {
-            #expect(KeptRequests.releases == KeptRelease.all.map(\.name))
+        @Test func everyReleaseWithRequestsHasFiles() {
+            #expect(!KeptRequests.releases.isEmpty)
+            #expect(Set(KeptRequests.releases).isSubset(of: KeptRelease.all.map(\.name)))
         }
 
         @Test(.enabled(if: released != nil, "scripts/parts/keep-release asks for it"))
         func keepReleaseRequests() throws {
             let program = try #require(Self.environment["HOLDFAST_RELEASED_PROGRAM"])
-            // The first release doesn't know this setting.
-            let files = try ClusterFiles(.one, settings: ["shutdown_delay_ms": ""])
+            let files = try ClusterFiles(.one)
             let cluster = try TestCluster(files, .byOrder, program: program)
             try cluster.initialise()
             try cluster.startProvider()
@@ -167,21 +166,21 @@ extension ClusterTests {
                 .one,
                 settings: [
                     "shards": "2", "log_segment_bytes": "65536", "commit_patience_ms": "500",
-                    "history_days": "\(KeptRelease.historyDays)",
+                    // Tests open these files years later, with this configuration.
+                    "history_days": "36500",
                 ])
             let cluster = try TestCluster(files, .byOrder, program: program)
             try cluster.initialise()
             try cluster.startProvider()
             try cluster.startAll()
-            let level = try cluster.programLevel()
-            try cluster.awaitFeatureLevel(level)
+            try cluster.awaitFeatureLevel(try cluster.programLevel())
             func sell(_ key: String) throws -> [KeptRelease.Exchange] {
-                try KeptSale(in: cluster, key: key).exchanges
-                    + (level < KeptEvening.level ? [] : KeptEvening.play(in: cluster, key: key))
-                    + (level < KeptShop.level ? [] : KeptShop.play(in: cluster, key: key))
-                    + (level < KeptCashDesk.level ? [] : KeptCashDesk.play(in: cluster, key: key))
-                    + (level < 12 ? [] : KeptCashDesk.handOver(in: cluster, key: key))
-                    + (level < 14 ? [] : KeptCashDesk.chargeTwice(in: cluster, key: key))
+                let plays = [
+                    KeptEvening.play, KeptShop.play, KeptCashDesk.play, KeptCashDesk.handOver,
+                    KeptCashDesk.chargeTwice, KeptCashDesk.changePrices,
+                ]
+                return try KeptSale(in: cluster, key: key).exchanges
+                    + plays.flatMap { try $0(cluster, key) }
             }
             let first = try sell("first")
             let saved = try Program.run(
@@ -191,18 +190,12 @@ extension ClusterTests {
                 ], of: program)
             #expect(saved.exitCode == 0, "\(saved.errors)")
             let past = try KeptSale.leavePast(in: cluster)
-            let follower = level < KeptShop.level ? nil : try follow(cluster)
+            let follower = try follow(cluster)
             // Much of this is in the log alone.
-            var later = try sell("second")
-            if level >= KeptEvening.level {
-                later.append(
-                    try KeptRelease.Exchange(method: "GET", path: "/keys", body: "").asked(cluster))
-            }
+            let later = try sell("second") + cluster.record(reads: ["/keys"])
             try KeptSale.leaveOpen(in: cluster)
-            if let follower {
-                try awaitBackupFolder(of: cluster)
-                try follower.kill()
-            }
+            try awaitBackupFolder(of: cluster)
+            try follower.kill()
             try cluster.kill([1])
             try release.write(
                 KeptRelease.Notes(
