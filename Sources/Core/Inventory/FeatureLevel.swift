@@ -5,10 +5,9 @@
 /// writes entries of a new level only once every member supports it. The code keeps the old rule
 /// too, because old entries must replay as they first ran.
 ///
-/// For example, since level 5 an order that costs nothing is booked without a payment provider
-/// (`booksFreeOrders`). While two nodes support level 5 and the third only level 4, the leader
-/// writes entries of level 4, and all three nodes follow the old rule. Once the third node is
-/// upgraded, new entries have level 5 and follow the new rule.
+/// For example, while two nodes support level 16 and the third only level 15, the leader writes
+/// entries of level 15, and all three nodes follow its rules. Once the third node is upgraded, new
+/// entries have level 16.
 package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package var rawValue: UInt16
     package init(rawValue: UInt16) { self.rawValue = rawValue }
@@ -38,7 +37,8 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
 }
 
 // Rules that have changed. Each property is true if an entry of this level follows the new rule.
-// The glossary explains the terms of the sale, such as turn, lobby, wish and move.
+// A condition on a level up to `oldestWritten` serves only to replay stored entries, so it must
+// never change. The glossary explains the terms of the sale, such as turn, lobby, wish and move.
 extension FeatureLevel {
     /// Whether a payment that succeeds after its hold has ended counts against the event's
     /// `maxSeatsPerUser`.
@@ -122,8 +122,6 @@ extension FeatureLevel {
     var logsSettlements: Bool { self >= .v10 }
     /// Whether the feed says that an order's tickets must be sent to their holder again.
     var marksChangedTickets: Bool { self >= .v10 }
-    /// Whether the new seats of an exchange get the ticket types of the old ones.
-    package var inheritsTicketTypes: Bool { self >= .v10 }
     /// Whether a change of an event stores its `DateHistory`.
     var storesDateHistory: Bool { self >= .v11 }
     /// Whether movements of money never change, and a lost dispute settles the refunds it covers.
@@ -137,6 +135,8 @@ extension FeatureLevel {
     var exemptsMovesFromTurns: Bool { self >= .v11 }
     /// Whether every cancellation at an archived event makes its latest certificate out of date.
     var outdatesCertificates: Bool { self >= .v11 }
+    /// Whether a request for tickets finds its orders by the address in its normalized form.
+    var normalizesAddresses: Bool { self >= .v11 }
     /// Whether a commit without a provider is refused if its hold costs money.
     var refusesWithoutProvider: Bool { self >= .v12 }
     /// Whether a change of an event stores its `EndedPause`.
@@ -187,24 +187,10 @@ extension FeatureLevel {
     var addsReferences: Bool { self >= .v15 }
     /// Whether a dispute about cash is refused, and an event's log says who reported a dispute.
     var guardsDisputes: Bool { self >= .v15 }
-}
-
-// Features that a leader doesn't use until every member supports them.
-extension FeatureLevel {
-    package var hasArchiving: Bool { self >= .v2 }
-    package var hasFailedRefunds: Bool { self >= .v5 }
-    package var hasTrackedPayments: Bool { self >= .v5 }
-    package var hasWaitingRooms: Bool { self >= .v6 }
+    /// Whether an event can have certificates.
     package var hasCertificates: Bool { self >= .v9 }
-    package var hasAnnotations: Bool { self >= .v9 }
-    package var hasDrawings: Bool { self >= .v9 }
-    package var hasAttributedCommands: Bool { self >= .v9 }
-    package var hasMoves: Bool { self >= .v9 }
-    package var hasSellerExemptions: Bool { self >= .v9 }
-    package var hasFares: Bool { self >= .v9 }
-    package var hasHistoriesInTags: Bool { self >= .v9 }
-    package var hasDisputes: Bool { self >= .v9 }
-    package var hasLanguages: Bool { self >= .v10 }
+    /// Whether an entry may name the calls that asked for its commands.
     package var hasCallsInEntries: Bool { self >= .v14 }
+    /// Whether the files have the keys by which archived orders are found.
     package var hasOrderLookup: Bool { self >= .v15 }
 }

@@ -37,10 +37,6 @@ package struct Inventory: Sendable {
     private var entry: OpenEntry?
     /// The last entry that has ended.
     private var lastIndex = LogIndex.zero
-    /// A feature level that the cluster must have reached, judging by the restored rows. For
-    /// example, a waiting room implies level 6. It is needed because earlier versions didn't store
-    /// the level.
-    private(set) var levelOfRows = FeatureLevel.v1
     /// Whether some orders may be *cold*: only in the files, and loaded on demand. If not, no read
     /// or command has to wait for a query.
     package internal(set) var hasColdOrders = false
@@ -209,7 +205,6 @@ package struct Inventory: Sendable {
         switch (consume restored).content {
         case .system(let shard):
             system = shard
-            levelOfRows = max(levelOfRows, system.levelOfRows)
             attachLayouts()
         case .events(let shard): adopt(shard)
         }
@@ -226,9 +221,6 @@ package struct Inventory: Sendable {
                 let row = eventShards[index].events[$0].row
                 return row.isForgotten ? nil : row.content
             })
-        if !system.level.isStored {
-            levelOfRows = max(levelOfRows, eventShards[index].levelOfRows)
-        }
         if !eventShards[index].coldOrders.events.isEmpty { hasColdOrders = true }
         eventShards[index].history = history
         eventShards[index].attachLayouts(system.venues)

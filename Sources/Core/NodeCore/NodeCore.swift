@@ -117,6 +117,7 @@ package struct NodeCore: Sendable {
         retention = LogRetention(keepingFor: configuration.logRetention)
         self.now = now
         lastTickAt = now.monotonic
+        agreeOnFeatureLevel(inLog: inventory.appliedLevel)
         // A node that has not heard any other clock doesn't lead, unless it is the only node of its
         // cluster.
         updateEligibility()
@@ -331,6 +332,7 @@ extension NodeCore {
         proposeExpiries(&effects)
         proposeRetirement(&effects)
         proposeWorkOfFeatures(&effects)
+        handOverIfHeldBack()
         changeMembers(&effects)
         gossip(&effects)
         proposeLevel(&effects)

@@ -12,10 +12,6 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// If this cluster was restored from a backup, the index of the backup's last entry. Zero
     /// otherwise.
     package var bootstrapIndex = LogIndex.zero
-    /// Whether this node was there when the cluster began, and the cluster began without any data.
-    /// If so, an event's revision means only one state, even in a tag that names no history
-    /// (`SeenHistory`).
-    package var beganEmpty = true
     /// Whether this node was restored from a backup. `Inventory.continuesBackup` usually says so,
     /// too, but not for the backups of early versions.
     package var beganWithBackup = false

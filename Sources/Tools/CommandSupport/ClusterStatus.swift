@@ -34,6 +34,8 @@ package struct ClusterStatus {
         /// The highest log index that the member is known to have.
         package var match: Int64?
         package var isHealthy: Bool
+        /// The highest feature level that the member accepts. Nil if the node doesn't report it.
+        package var levelMax: Int64?
         package var votes: Bool { role != .learner }
 
         fileprivate init(_ member: JSONValue) {
@@ -43,6 +45,7 @@ package struct ClusterStatus {
             raftAddress = member["raft_address"]?.text ?? "-"
             match = member["match_index"]?.integer
             isHealthy = member["healthy"] == .boolean(true)
+            levelMax = member["feature_level_max"]?.integer
         }
     }
 
@@ -63,14 +66,16 @@ package struct ClusterStatus {
     package let members: [Member]
     package let impairments: [Impairment]
     package let shards: Int64?
+    package let featureLevel: Int64?
+    /// The highest feature level that the node's program supports.
+    package let programLevel: Int64?
     /// Whether the node has been removed from the cluster.
     package let isRemoved: Bool
     /// Identifies the member that has bootstrapped the cluster. It is equal on all nodes of one
     /// cluster, and on no others. Nil before the bootstrap.
     package let bootstrapNode: String?
-    /// The node's program version, for people. Nil if an older version doesn't report it.
+    /// The node's program version, for people.
     package let program: String?
-    /// Nil if an older version doesn't report it.
     package let paymentProvider: String?
     /// The details that the leader needs to add this node.
     package let introduction: (incarnation: String, url: String, raftAddress: String)?
@@ -90,6 +95,8 @@ package struct ClusterStatus {
         self.term = term
         self.commit = commit
         shards = document["shards"]?.integer
+        featureLevel = document["feature_level"]?.integer
+        programLevel = document["program"]?["commands"]?.integer
         bootstrapNode = document["founder"]?.text
         isRemoved = document["removed"] == .boolean(true)
         awaitsBootstrap = document["founder"] == .null && !members.isEmpty
@@ -120,8 +127,7 @@ package struct ClusterStatus {
             + "files \(files), commit \(commit)"
     }
 
-    /// Whether the node has yet to bootstrap its cluster. False for an older version, which doesn't
-    /// report it.
+    /// Whether the node has yet to bootstrap its cluster.
     package let awaitsBootstrap: Bool
 
     package func member(_ id: String) -> Member? { members.first { $0.id == id } }

@@ -56,6 +56,7 @@ export const words = {
     member_down: "Die anderen Knoten hören nichts von Knoten #",
     linkDown: "Knoten # hört nicht alle anderen Knoten",
     old_node_running: "Ein Knoten aus der Zeit vor der Wiederherstellung läuft",
+    member_held_back: "Ein Knoten hält das Upgrade auf",
     settings_differ: "Die Einstellungen der Knoten weichen voneinander ab",
     files_damaged: "Knoten # hat eine beschädigte Datei",
     disk_full: "Knoten # geht der Plattenplatz aus",

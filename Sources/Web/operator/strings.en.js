@@ -54,6 +54,7 @@ export const words = {
     member_down: "The other nodes hear nothing from node #",
     linkDown: "Node # doesn't hear all other nodes",
     old_node_running: "A node from before the restore is running",
+    member_held_back: "A node holds the upgrade back",
     settings_differ: "The nodes' settings differ",
     files_damaged: "Node # has a damaged file",
     disk_full: "Node # is running out of disk space",

@@ -43,6 +43,7 @@ const known = {
   clock_differs: ["clock", "Clocks disagree"],
   keys_outdated: ["read", "Change the keys"],
   behind: ["slow", "Write-behind backlog"],
+  member_held_back: ["read", "A member is held back"],
   settings_differ: ["read", "Problems"],
   refunds_blocked: ["refund", "Refunds due"],
   show_in_past: ["date", "Problems"],

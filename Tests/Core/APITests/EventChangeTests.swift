@@ -17,7 +17,7 @@ private func change(
     return change
 }
 
-private func seenHistory(_ tag: String) throws -> SeenHistory? {
+private func seenHistory(_ tag: String) throws -> HistoryID? {
     var client = Client()
     let operation = try client.write("PATCH", path, headers: [("If-Match", tag)], "{}")
     guard case .amendEvent(_, let history) = operation else { return nil }
@@ -42,18 +42,17 @@ private func seenHistory(_ tag: String) throws -> SeenHistory? {
 }
 
 @Test func eventPatchTakesItsRevisionFromIfMatch() throws {
-    #expect(try change("{}", headers: [("If-Match", #""17-1795343400000""#)])?.seen == Revision(17))
     #expect(try change("{}", headers: [("If-Match", "*")])?.seen == nil)
-    #expect(try seenHistory(#""17-1795343400000""#) == .unnamed)
-    #expect(try seenHistory("*") == .any)
+    #expect(try seenHistory("*") == nil)
     var client = Client()
     var view = Sample.eventView(revision: 17)
     view.history = HistoryID(0xBEEF)
     let read = try client.response("GET", path, to: .outcome(.event(view, .first)))
     let tag = try #require(read["etag"])
     #expect(try change("{}", headers: [("If-Match", tag)])?.seen == Revision(17))
-    #expect(try seenHistory(tag) == .named(HistoryID(0xBEEF)))
-    let refused = try client.refusal("PATCH", path, headers: [("If-Match", #""other""#)], "{}")
+    #expect(try seenHistory(tag) == HistoryID(0xBEEF))
+    let refused = try client.refusal(
+        "PATCH", path, headers: [("If-Match", #""17-1795343400000""#)], "{}")
     #expect(refused?.status == 412 && refused?.code == "revision_mismatch")
 }
 
@@ -82,8 +81,6 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     for none in ["null", "[]"] {
         let removal = try change(#"{"ends_at":null,"ticket_types":\#(none)}"#)
         #expect(removal?.endsAt == .some(nil) && removal?.ticketTypes == [])
-        #expect(removal?.withoutIdleRemovals(at: .v8) == AmendEvent(event: Sample.event))
-        #expect(removal?.withoutIdleRemovals(at: .v9) == removal)
     }
 }
 

@@ -47,8 +47,6 @@ import Testing
         SectionPrice(section: $0.0, amount: $0.1)
     }
     #expect(world.apply(event).tag == "event")
-    // Released versions stored no level, so a starting node derives it from the rows.
-    #expect(try world.restored().appliedLevel == .v7)
     #expect(try world.held(event.event, [0]).amount == 800)
     #expect(try world.held(event.event, [4, 5]).amount == 1_300)
     #expect(try world.held(event.event, [10]).amount == 100)

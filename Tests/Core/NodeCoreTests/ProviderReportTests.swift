@@ -8,10 +8,8 @@ import Testing
 
 /// Decline reasons and disputes that providers report.
 @Suite struct ProviderReportTests {
-    private static func checkout(
-        oldest level: FeatureLevel = .current
-    ) -> Checkout {
-        var checkout = Checkout { if $0.raft.id == NodeID(3) { $0.featureLevel = level } }
+    private static func checkout() -> Checkout {
+        var checkout = Checkout()
         // Wait until all members have reported their feature levels.
         checkout.cluster.run(for: .seconds(6))
         return checkout
@@ -44,12 +42,6 @@ import Testing
         #expect(DeclineReason.allCases.count == DeclineCause.allCases.count)
     }
 
-    /// A member that can't read the reason would have to stop.
-    @Test func declineReasonIsOmittedWhileAMemberIsOlder() {
-        var checkout = Self.checkout(oldest: .v8)
-        #expect(Self.cause(checkout.commit(token: "tok_declined")) == .declined)
-    }
-
     private static func dispute(
         _ checkout: Checkout, _ status: ProviderDispute.Status, payment: Int = 2
     ) -> WriteOperation {
@@ -78,48 +70,18 @@ import Testing
         #expect(checkout.order() == .confirmed)
     }
 
-    /// A provider gives up on a webhook that is refused for a day.
-    @Test func disputeIsKeptAsUnmatchedWhileAMemberIsOlder() {
-        var checkout = Self.checkout(oldest: .v8)
+    @Test func decisionThatAClosedDisputeCannotTakeIsKeptAsUnmatched() {
+        var checkout = Self.checkout()
         checkout.commit()
-        let answer = checkout.cluster.answer(to: Self.dispute(checkout, .open))
-        #expect(answer.summary == "done")
-        #expect(checkout.inventory.unmatchedWebhooks == 1)
-    }
-
-    @Test(arguments: [
-        (FeatureLevel.v11, ProviderDispute.Status.lost, ProviderDispute.Status.won),
-        (.current, .won, .lost),
-    ])
-    func decisionThatAClosedDisputeCannotTakeIsKeptAsUnmatched(
-        level: FeatureLevel, first: ProviderDispute.Status, second: ProviderDispute.Status
-    ) {
-        var checkout = Self.checkout(oldest: level)
-        checkout.commit()
-        for (status, kept) in [(first, 0), (first, 0), (second, 1)] {
+        for (status, kept) in [(ProviderDispute.Status.won, 0), (.won, 0), (.lost, 1)] {
             #expect(checkout.cluster.answer(to: Self.dispute(checkout, status)).summary == "done")
             #expect(checkout.inventory.unmatchedWebhooks == kept)
         }
     }
 
-    /// Both notices pass the leader's check, and only the log shows that the second comes too late.
-    @Test func winRightBehindALossIsNotAcknowledgedAtLevel11() {
-        var checkout = Self.checkout(oldest: .v11)
-        checkout.commit()
-        checkout.cluster.submit(Self.dispute(checkout, .lost), to: checkout.leader)
-        let win = Self.dispute(checkout, .won)
-        #expect(checkout.cluster.answer(to: win)?.isFinal == false)
-        #expect(checkout.cluster.answer(to: win).summary == "done")
-        #expect(checkout.inventory.unmatchedWebhooks == 1)
-    }
-
-    /// The buyer has the money twice, which the ledger or an operator must learn.
-    @Test(arguments: [(FeatureLevel.v10, false), (.current, false), (.current, true)])
-    func providersRefundAfterAPayoutIsRecordedOrKept(level: FeatureLevel, isRestored: Bool) {
-        var checkout = Checkout {
-            $0.featureLevel = level
-            $0.beganWithBackup = isRestored
-        }
+    /// The buyer has the money twice, which the ledger must show.
+    @Test(arguments: [false, true]) func providersRefundAfterAPayoutIsRecorded(isRestored: Bool) {
+        var checkout = Checkout { $0.beganWithBackup = isRestored }
         checkout.cluster.run(for: .seconds(6))
         checkout.commit()
         let payment = checkout.sale.paymentID(2)
@@ -135,8 +97,8 @@ import Testing
         #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
         var page = LedgerPage(from: LedgerPosition(at: .zero), limit: .max)
         while !page.isComplete { checkout.inventory.fill(&page) }
-        #expect(page.entries.contains { $0.kind == .refund } == level.keepsLedger)
-        #expect(checkout.inventory.unmatchedWebhooks == (level.keepsLedger ? 0 : 1))
+        #expect(page.entries.contains { $0.kind == .refund })
+        #expect(checkout.inventory.unmatchedWebhooks == 0)
     }
 
     /// The payment may belong to another history, or to a purged event.

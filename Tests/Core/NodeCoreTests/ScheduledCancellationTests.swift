@@ -22,21 +22,4 @@ struct ScheduledCancellationTests {
         cluster.run(for: .seconds(3))
         #expect(cluster.safety.sale.inventory.event(sale.event)?.content.status == .cancelled)
     }
-
-    @Test func schedulingWaitsForOlderMembersButSendingAnEventBackDoesNot() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v9 }
-        let sale = cluster.openSale()
-        let time = NodeCluster.epoch + .seconds(600)
-        #expect(cluster.answer(to: Self.change(sale, to: time)).summary == "membersAreOlder")
-        var sentBack = AmendEvent(event: sale.event)
-        sentBack.name = "Other"
-        sentBack.endsAt = .some(nil)
-        sentBack.cancelAt = .some(nil)
-        #expect(cluster.answer(to: .amendEvent(sentBack)).summary == "event")
-        let past = cluster.answer(to: Self.change(sale, to: .zero))
-        guard case .outcome(.refused(.eventInvalid(.cancellationInThePast)))? = past else {
-            Issue.record("\(past.summary)")
-            return
-        }
-    }
 }

@@ -91,17 +91,4 @@ import Testing
         let event = cluster.submitEvent(2, to: leader)
         #expect((cluster.replies[event]?.answer).summary == "none")
     }
-
-    /// A member that is not updated yet could not read these commands.
-    @Test func waitingRoomCommandsWaitForOlderMembers() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v5 }
-        let sale = cluster.openSale()
-        #expect(cluster.answer(to: Self.open(sale, rate: 4)).summary == "membersAreOlder")
-        #expect(cluster.answer(to: Self.join(sale, 1)).summary == "membersAreOlder")
-        // There can be no waiting room yet, so a ticket is ignored.
-        let ticket = TicketID(beside: sale.event, bits: 5)
-        let hold = sale.hold([0], key: "k", ticket: ticket, number: 900)
-        #expect(cluster.answer(to: hold).summary == "held")
-        #expect(cluster.safety.violations == [])
-    }
 }

@@ -58,32 +58,6 @@ private func reader(of bytes: some Sequence<UInt8>) throws -> CommandReader {
         #expect(try reader.command() == .system(.keys(.revoke(.blank))))
     }
 
-    @Test func omittedFieldIsLeftOutOnlyBelowItsLevel() {
-        var report = SettlePayment(payment: .blank, isPaid: true, reference: "", method: "cash")
-        report.expectedAmount = 1
-        #expect(report.readable(at: .v11) == report)
-        #expect(report.readable(at: .v10).method == nil)
-        #expect(report.readable(at: .v10).expectedAmount == 1)
-        #expect(LaterCommand(note: "a").readable(at: .v1).note == "a")
-    }
-
-    @Test func lenientFieldIsIgnoredOnlyBelowItsLevel() {
-        var payment = BeginPayment.blank
-        payment.isPayLater = true
-        #expect(!FeatureLevel.v10.ignoresField(of: .beginPayment(payment)))
-        payment.expectedAmount = 1
-        #expect(FeatureLevel.v11.ignoresField(of: .beginPayment(payment)))
-        #expect(!FeatureLevel.v12.ignoresField(of: .beginPayment(payment)))
-    }
-
-    @Test(arguments: [.none, .some(nil), 6] as [UInt32??])
-    func idleValueIsLeftOutOnlyBelowTheLevelOfItsOwnField(limit: UInt32??) {
-        var command = LaterCommand(note: "", limit: limit)
-        command.omit(\.note, if: "", at: .current)
-        command.omit(\.limit, if: nil, at: .current)
-        #expect(command == LaterCommand(note: "", limit: limit == 6 ? limit : .none))
-    }
-
     @Test func programStopsAtAnAddedFieldThatItDoesNotKnow() throws {
         var reader = try reader(of: bytes(of: LaterCommand(note: "a")))
         _ = try reader.command()

@@ -186,7 +186,7 @@ def test_a_node_with_a_wrong_setting_is_refused_with_the_reason(pair):
     original = pair.second.read_text()
     first = {"node_id": 1, "members": [read(pair.second)["members"][1] | {"node_id": 1}]}
     cases = [
-        ({"feature_level_max": 11}, ["replace", 1], "has feature_level_max 11"),
+        ({"feature_level_max": 15}, ["replace", 1], "has feature_level_max 15"),
         ({"cluster_id": "1" * 32}, ["add"], "belongs to cluster"),
         ({"group": 1, "groups": 2}, ["add"], "belongs to group 1, not 0"),
         ({"shards": 3}, ["add"], "`shards` is 3"),
@@ -195,7 +195,7 @@ def test_a_node_with_a_wrong_setting_is_refused_with_the_reason(pair):
     ]
     pair.start(pair.first)
     leader = holdfast.Client([pair.url], timeout=PATIENCE_SECONDS)
-    wait_until(lambda: leader.call("GET", "/cluster/status").json["feature_level"] > 11, "a level")
+    wait_until(lambda: leader.call("GET", "/cluster/status").json["feature_level"] > 15, "a level")
     for number, (settings, words, reason) in enumerate(cases):
         pair.second.write_text(original)
         change(pair.second, data_dir=f"data-{number}", **settings)

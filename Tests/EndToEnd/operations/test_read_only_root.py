@@ -7,7 +7,7 @@ import sqlite3
 
 import pytest
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
-from commands import HOLDFAST, PROGRAMS, attempt, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, released_program, run, running
 from holdfast import Client
 from ports import free_port
 
@@ -60,12 +60,12 @@ def refuse_a_late_payment(client):
 
 
 @contextlib.contextmanager
-def serving(config, client, level):
+def serving(program, config, client, level):
     limited = config.with_name("limited.json")
     limit = f'"feature_level_max": {level}, "shards"'
     limited.write_text(config.read_text().replace('"shards"', limit))
     enclosed = ["unshare", "--mount", "sh", "-ec", READ_ONLY, config.with_name("data")]
-    with running(*enclosed, HOLDFAST, "serve", "--config", limited) as node:
+    with running(*enclosed, program, "serve", "--config", limited) as node:
         wait_until(lambda: client.call("GET", "/cluster/status").json["feature_level"] == level)
         yield
         client.call("POST", "/cluster/flush")
@@ -73,9 +73,9 @@ def serving(config, client, level):
         assert node.wait() == 0
 
 
-@pytest.mark.parametrize("release", LEVELS)
-@pytest.mark.slow_except("15d7e71")
-def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
+@pytest.mark.parametrize(("release", "has_grown"), [
+    ("15d7e71", False), *(pytest.param(one, True, marks=pytest.mark.slow) for one in LEVELS)])
+def test_released_data_is_upgraded_under_a_read_only_root(release, has_grown, tmp_path):
     if attempt("unshare", "--mount", "true").returncode:
         pytest.skip("a read-only root needs a mount namespace")
     level = int(re.search(r"commands (\d+)", run(HOLDFAST, "version"))[1])
@@ -88,11 +88,12 @@ def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
     sell = [PROGRAMS / "holdfast-bench", "commit", "--nodes", address, "--key-file", key, "--cash"]
     sell += ["--events", 8, "--event-seats", 5000]
 
-    # SQLite keeps small temporary data in memory anyway, so the old files have to grow first.
-    with serving(config, client, LEVELS[release]):
-        run(*sell, "--count", 10_000)
+    if has_grown:
+        # SQLite keeps small temporary data in memory anyway. 0.7.0 can write the old levels.
+        with serving(released_program(), config, client, LEVELS[release]):
+            run(*sell, "--count", 10_000)
     assert max(map(format_of, shards)) < FILE_FORMAT
-    with serving(config, client, level):
+    with serving(HOLDFAST, config, client, level):
         run(*sell, "--count", 100, "--named")
         refuse_a_late_payment(client)
     assert max(map(format_of, shards)) >= FILE_FORMAT

@@ -150,21 +150,6 @@ def test_a_hold_that_changed_on_another_device_is_not_charged(own):
     assert commit(own, "seller", held, paying={}, expected_amount=1000)[0] == 202
 
 
-def test_below_level_12_an_expected_amount_is_ignored_or_refused_by_name(simulated):
-    with simulated.running_provider():
-        simulated.start({'"data_dir"': '"feature_level_max": 11, "data_dir"'})
-        for amount in (1, "1"):
-            held = hold(simulated, simulated.make_event(), 1)
-            fields = {"payment_token": "tok_visa", "expected_amount": amount}
-            status, problem, _ = commit(
-                simulated, "shop", held, {"Prefer": "handling=strict"}, **fields
-            )
-            assert (status, problem["errors"][0]["field"]) == (400, "expected_amount")
-            status, _, headers = commit(simulated, "shop", held, **fields)
-            assert status in (200, 202)
-            assert 'ignored field "expected_amount"' in headers["Holdfast-Warning"]
-
-
 def test_changing_between_own_and_a_provider_loses_no_open_payment_or_refund(simulated):
     cluster, admin = simulated, simulated.client("admin")
     provider = r'"kind": "\w+",(\s*)(// )?("url".*\s*)(// )?("webhook_secret_file")'

@@ -1,4 +1,4 @@
-"""Payouts from a list that a dispute has outdated, and disputes during an upgrade."""
+"""Payouts from a list that a dispute has outdated."""
 
 import contextlib
 import hmac
@@ -13,7 +13,6 @@ from box_office import Office
 from calls import rows
 from cluster import Cluster, wait_until
 from holdfast import Problem
-from new_cluster import NewCluster, commit, hold
 
 Document = dict[str, Any]
 
@@ -88,44 +87,3 @@ def test_no_expected_amount_is_paid_out_once_a_dispute_has_covered_the_refund(
 def test_a_payout_without_an_expected_amount_is_told_what_was_recorded(
         cluster: Cluster, fields: Document) -> None:
     assert report(cluster, listed_before_a_dispute(cluster, 1000), **fields) == (200, None, 3000)
-
-
-@pytest.mark.slow
-def test_payouts_and_a_won_dispute_at_each_level_of_an_upgrade(tmp_path: Any) -> None:
-    with NewCluster(tmp_path) as cluster, cluster.running_provider():
-        cluster.start({'"data_dir"': '"feature_level_max": 11, "data_dir"'})
-        admin, event = cluster.client("admin"), cluster.make_event()
-        secret = next(cluster.folder.glob("node-1/holdfast/*webhook-secret")).read_text()
-
-        def buy(seat: int, token: str) -> Document:
-            path = "/orders/" + commit(
-                cluster, "shop", hold(cluster, event, seat), payment_token=token)[1]["order_id"]
-            wait_until(lambda: admin.call("GET", path).json["status"] == "confirmed")
-            return admin.call("GET", path).json
-
-        def decide(status: str) -> str:
-            """Returns the type of the ledger's last row for the disputed payment."""
-            decide_dispute(cluster.nodes[0], secret, disputed, status, 1000)
-            ledger = rows(admin, "/ledger")
-            return [row["type"] for row in ledger if row["payment_id"] == disputed][-1]
-
-        def ignored_in_payout(seat: int) -> list[str]:
-            admin.call("POST", f"/orders/{buy(seat, 'tok_refund_fails')['order_id']}/cancel", {})
-            (row,) = wait_until(lambda: [one for one in rows(admin, "/ledger/owed")
-                                         if one["waits_for"] == "payout"])
-            path = f"/payments/{row['refund_id']}/refunded"
-            body = {"method": "cash", "expected_amount": 1}
-            status, problem, _ = cluster.post("admin", path, body, Prefer="handling=strict")
-            assert (status, problem["errors"][0]["field"]) == (400, "expected_amount")
-            status, answer, headers = cluster.post("admin", path, body)
-            assert (status, answer["amount"]) == (200, 1000)
-            warnings = " ".join(headers.get_all("Holdfast-Warning"))
-            return [name for name in body if f'ignored field "{name}"' in warnings]
-
-        disputed = buy(1, "tok_visa")["payments"][0]["payment_id"]
-        assert [decide("lost"), decide("won")] == ["dispute_lost"] * 2
-        assert cluster.metric("holdfast_webhooks_unmatched_total") > 0
-        assert ignored_in_payout(2) == ["method", "expected_amount"]
-        cluster.start({'"feature_level_max": 11': '"feature_level_max": 12'})
-        wait_until(lambda: decide("won") == "dispute_won")
-        assert ignored_in_payout(3) == ["expected_amount"]

@@ -8,7 +8,7 @@ from calls import read, refused, rows
 from cluster import wait_until
 from commands import HOLDFAST, run
 from dev import DAY, HOUR, dev_node
-from holdfast import Client, Unavailable
+from holdfast import Client
 from new_cluster import NewCluster, commit, hold
 
 
@@ -334,24 +334,3 @@ def test_a_payout_is_overdue_after_a_day_unless_it_is_cash():
         for payout in payouts:
             dev.ask("POST", payout, {"status": "succeeded", "reference": "re_1"})
         await_gauges(0, 0)
-
-
-@pytest.mark.slow
-def test_the_reports_get_503_and_do_nothing_until_the_upgrade_is_complete(tmp_path):
-    with NewCluster(tmp_path, "--payments", "own") as cluster:
-        cluster.start({'"data_dir"': '"feature_level_max": 13, "data_dir"'})
-        sale, hasty = Sale(cluster), Client(cluster.nodes, cluster.key_of("seller"), timeout=3)
-        order = sale.charge("pi_1", refund_if_unused=False)
-        refund = sale.seller.cancel(order["order_id"])["open_refunds"][0]["refund_id"]
-        sale.report(f"{refund}/refunded", reference="re_1")
-        reports = (lambda by: sale.charge("pi_2", by=by),
-                   lambda by: sale.payout(refund, "failed", by=by),
-                   lambda by: sale.dispute("lost", 100, by=by))
-        for report in reports:
-            with pytest.raises(Unavailable):
-                report(hasty)
-        assert sale.ledger() == [("payment", 1000), ("payout", -1000)]
-        cluster.start({'"feature_level_max": 13, ': ""})
-        for report in reports:
-            report(sale.seller)
-        assert sale.owed() == [("review", 900), ("payout", 1000)]

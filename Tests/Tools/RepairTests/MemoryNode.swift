@@ -77,7 +77,6 @@ final class MemoryNode {
         settings.raft.incarnation = Incarnation(random.next())
         settings.bootstrapIndex = index
         settings.beganWithBackup = index > .zero
-        settings.beganEmpty = index == .zero
         if index == .zero { settings.retirement.archiveAge = .zero }
         let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
         let log = RestoredLog(

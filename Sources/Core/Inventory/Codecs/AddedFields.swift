@@ -18,18 +18,6 @@ package protocol NumberedFieldVisitor {
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
     ) throws(Failure)
-    /// The same, for a field whose request isn't refused while some members are too old for it.
-    /// `fallback` says what happens instead.
-    mutating func added<Value: FieldValue>(
-        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
-        before fallback: FieldFallback) throws(Failure)
-}
-
-extension NumberedFieldVisitor {
-    package mutating func added<Value: FieldValue>(
-        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
-        before _: FieldFallback
-    ) throws(Failure) { try added(number, name, &value, since: level) }
 }
 
 /// The byte that precedes an added field in the log, after the command's other fields. Each command

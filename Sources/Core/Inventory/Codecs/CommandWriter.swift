@@ -107,9 +107,6 @@ struct CommandMeasure: CommandVisitor {
     /// bytes.
     private(set) var bytesMax = 0
     private(set) var level = FeatureLevel.v1
-    /// Like `level`, but it counts only lenient fields. A cluster that is too old for such a field
-    /// drops it with a warning, instead of refusing the request.
-    private(set) var levelOfLenientFields = FeatureLevel.v1
 
     mutating func begin(_ kind: CommandKind, of _: ShardID) {
         bytesMax += 3
@@ -122,17 +119,6 @@ struct CommandMeasure: CommandVisitor {
     ) {
         if value != nil { level = max(level, first) }
         numbered(number, name, &value)
-    }
-
-    /// The same, where `fallback` says what a cluster below that level does with the field.
-    mutating func added<Value: FieldValue>(
-        _ number: UInt8, _ name: StaticString, _ value: inout Value?, since first: FeatureLevel,
-        before fallback: FieldFallback
-    ) {
-        if value != nil, fallback == .ignoredWithWarning {
-            levelOfLenientFields = max(levelOfLenientFields, first)
-        }
-        added(number, name, &value, since: first)
     }
 
     mutating func number<Number: FixedWidthInteger>(_: StaticString, _: inout Number) {

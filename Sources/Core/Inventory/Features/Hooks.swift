@@ -402,12 +402,6 @@ extension EventShard {
         3 * (features.waitingRooms.loadingBytes + features.wishes.loadingBytes)
     }
 
-    /// The lowest feature level at which the features' rows can have been written.
-    var levelOfFeatures: FeatureLevel {
-        if !features.allotments.isEmpty { return .v8 }
-        return features.waitingRooms.rooms.isEmpty ? .v1 : .v6
-    }
-
     /// A restore is about to release holds.
     /// - Returns: the holds that stay.
     mutating func prepareRestore() -> Set<HoldID> { with(\.wishes) { $0.markOpenOffers($1) } }

@@ -25,14 +25,12 @@ package struct ResendTickets: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
-        try visitor.added(1, "address_key", &normalizedAddress, since: .v11, before: .omitted)
+        try visitor.added(1, "address_key", &normalizedAddress, since: .v11)
     }
 
     /// The hash by which addresses are compared.
     fileprivate func addressHash(at level: FeatureLevel) -> UInt64 {
-        // Below feature level 11, `readable(at:)` drops `normalizedAddress`, so the address as
-        // typed is used.
-        readable(at: level).normalizedAddress ?? address
+        level.normalizesAddresses ? normalizedAddress ?? address : address
     }
 
     /// After an address has got its tickets, further requests do nothing for this long.

@@ -77,17 +77,11 @@ extension NodeCore {
         return page.isComplete ? .feature(.ledger(page)) : .unfinished(.feature(.ledger(page)))
     }
 
-    /// Whether entries that aren't applied yet may affect how the hold is planned.
-    func mayLackState(for hold: NewHold) -> Bool {
-        if mayLackQueue(of: hold) { return true }
-        return false
-    }
-
     /// Adds what lets the hold pass a waiting room. That is either the buyer's ticket, or the fact
     /// that a seller asks.
     func addAdmission(of hold: NewHold, to command: inout HoldSeats) {
-        command.isBySeller = isExempt(seller: hold.isBySeller)
-        command.ticketBits = ticketBits(of: hold)
+        command.isBySeller = hold.isBySeller
+        command.ticketBits = hold.ticket?.bits
     }
 
     /// The event's seat map as the public sees it, or as the holder of an allotment's key does.
@@ -113,12 +107,6 @@ struct FeatureSchedules: Sendable {
 }
 
 extension NodeCore {
-    /// Whether a hold may bypass checks such as the waiting room. A seller's hold may, but only if
-    /// all members run a version that can read its `isBySeller` flag.
-    func isExempt(seller isBySeller: Bool) -> Bool {
-        isBySeller && members.featureLevel.hasSellerExemptions
-    }
-
     /// Whether the node is too busy for commands that crowds send, such as joining a waiting room.
     /// They are rejected once they fill a quarter of the queue, or the storage thread's backlog is
     /// at half its limit. That leaves the rest to holds and purchases.

@@ -119,9 +119,6 @@ extension NodeCore {
         if let outcome = commands.first.flatMap({ dryRun($0) }) {
             return .answer(.outcome(outcome))
         }
-        guard members.featureLevel.hasDrawings else {
-            return .answer(.unavailable(.membersAreOlder))
-        }
         return .importVenue(commands)
     }
 }

@@ -67,28 +67,6 @@ extension NodeCore {
     }
 }
 
-// The ticket that a hold is made with.
-extension NodeCore {
-    /// Whether it is too early to plan a hold that has a ticket. A new leader may know neither the
-    /// members' feature level nor the event's waiting room yet, and `ticketBits` would then wrongly
-    /// drop the ticket.
-    func mayLackQueue(of hold: NewHold) -> Bool {
-        hold.ticket != nil && !members.featureLevel.hasWaitingRooms && !knowsAllCommitted
-    }
-
-    /// The hold's ticket as the command stores it, or nil if there is none.
-    ///
-    /// The ticket is dropped if a member's version can't read tickets, because then no event can
-    /// have a waiting room yet. A new leader assumes the lowest level for members that it hasn't
-    /// heard from. So if the event does have a waiting room, the ticket is kept.
-    func ticketBits(of hold: NewHold) -> UInt128? {
-        guard let ticket = hold.ticket else { return nil }
-        let canReadTickets =
-            members.featureLevel.hasWaitingRooms || inventory.queue(of: hold.event) != nil
-        return canReadTickets ? ticket.bits : nil
-    }
-}
-
 // How the leader admits people from waiting rooms.
 extension NodeCore {
     /// Proposes a command for each waiting room that may admit buyers now. The command only says
@@ -98,8 +76,7 @@ extension NodeCore {
         guard isLeading,
             let slice = features.admission.nextSlice(
                 of: inventory.waitingRoomCount, at: now.monotonic),
-            let clock = clocks.log, raft.hasCommittedInTerm, members.featureLevel.hasWaitingRooms,
-            space.ofCluster != .exhausted
+            let clock = clocks.log, raft.hasCommittedInTerm, space.ofCluster != .exhausted
         else { return }
         let due = inventory.dueAdmissions(
             at: clock.stamp(at: now.monotonic), percent: sparePercent, by: members.featureLevel,

@@ -58,9 +58,6 @@ extension NodeCore {
         }
         command.pick.sections = sections.sorted()
         command.sectionNames = []
-        // While a member runs an older version, drop the name of the ticket holder. That version
-        // would ignore it in a request, too.
-        if members.featureLevel < command.featureLevel { command.holder = nil }
         // Only the leader checks the quota, below, so the flag doesn't go into the log.
         command.isBeyondQuota = false
         let plan = proposal(.feature(.wishes(.make(command))), of: wish.event, .event)

@@ -87,7 +87,7 @@ extension NodeConfiguration {
         // A level below the program's own keeps a downgrade possible.
         try root.read(
             "feature_level_max",
-            Int64(FeatureLevel.v3.rawValue)...Int64(FeatureLevel.current.rawValue),
+            Int64(FeatureLevel.oldestWritten.rawValue)...Int64(FeatureLevel.current.rawValue),
             into: &core.featureLevel.rawValue)
         try root.read("heartbeat_ms", 10...1_000, .milliseconds, into: &elections.heartbeat)
         try root.read(

@@ -208,7 +208,6 @@ extension DataDirectory {
         var restoration = Restoration(
             summary: manifest.summary, index: position.index, time: manifest.clock)
         if manifest.clock - now > LogClock.leadMax { restoration.clockLead = manifest.clock - now }
-        if sales == .paused { try checkLevelForPausing() }
         // With `--before` or `--until`, keep an unamended copy, on which the caller can replay the
         // entries that were left out.
         let stopsEarly = point != nil && point != .end
@@ -281,16 +280,6 @@ extension DataDirectory {
             }
         }
         FileSystem.removeEmptyFolder(unamendedShards)
-    }
-
-    private func checkLevelForPausing() throws(StartError) {
-        let level = configuration.core.featureLevel
-        guard level >= .v7 else {
-            throw configuration.unusable(
-                "feature_level_max", "\(level.rawValue)",
-                "must be at least \(FeatureLevel.v7.rawValue) to pause events. Raise it, "
-                    + "or restore with --open")
-        }
     }
 
     /// Changes the state without a log entry. Every member must end up with the same digest.

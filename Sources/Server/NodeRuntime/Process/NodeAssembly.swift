@@ -141,7 +141,6 @@ extension DirectoryIdentity {
         core.raft.incarnation = node.incarnation
         core.bootstrapIndex = bootstrapIndex
         // `bootstrap` is `.none` for a node that joined, and has a `state` only after a restore.
-        core.beganEmpty = bootstrap != .none && bootstrap.state == nil
         core.beganWithBackup = bootstrap.state != nil
         // A joining node learns the members from the log.
         if bootstrap == .none { core.raft.bootstrap = .unknown }

@@ -97,6 +97,7 @@ package enum ClusterCommand {
             for (program, nodes) in reports.groups(by: { $0.program.map { [$0] } ?? [] }) {
                 writeToStandardOutput("\(program) (\(nodes))\n")
             }
+            writeToStandardOutput(levelLines(of: status, reports.map(\.status)))
             let simulated = PaymentProviderKind.simulated.rawValue
             if reports.contains(where: { $0.status.paymentProvider == simulated }) {
                 writeToStandardOutput("warning: \(PaymentProviderKind.simulationWarning)\n")
@@ -108,6 +109,25 @@ package enum ClusterCommand {
 }
 
 extension ClusterCommand {
+    /// The cluster's feature level, and the members that keep it below the newest program's.
+    private static func levelLines(of status: ClusterStatus, _ reports: [ClusterStatus]) -> String {
+        guard let level = status.featureLevel else { return "" }
+        let newest = reports.compactMap(\.programLevel).max() ?? level
+        let causes = status.members.compactMap { member -> String? in
+            let own = reports.first { $0.node == member.id }
+            // A node of 0.7.0 doesn't say what its members accept, so any node's report will do.
+            let accepted = ([own].compactMap(\.self) + reports).lazy
+                .compactMap { $0.member(member.id)?.levelMax }.first
+            guard level < newest, accepted ?? level < newest else { return nil }
+            guard let program = own?.programLevel else { return "node \(member.id): it is silent" }
+            if let accepted, accepted < program {
+                return "node \(member.id): its feature_level_max is \(accepted)"
+            }
+            return program < newest ? "node \(member.id): it runs an older version" : nil
+        }
+        return "feature level \(level)\n" + causes.map { "held back by \($0)\n" }.joined()
+    }
+
     /// If there is no leader, names the members that have no data. They look healthy, but can't
     /// help to elect a leader.
     private static func explanation(of status: ClusterStatus, _ client: ClusterClient) -> String {

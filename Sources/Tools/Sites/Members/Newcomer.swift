@@ -13,7 +13,7 @@ struct Newcomer {
         self.url = url
         do throws(CommandError) {
             var status = try retry.status(of: url)
-            // Until its first tick, a node reports level 1 instead of its own.
+            // Until its first tick, a node of 0.7.0 reports level 1 instead of its own.
             retry.wait(for: "\(url) to start") {
                 let isStarting = status.members.isEmpty && status.featureLevel == 1
                 if !isStarting { return true }
@@ -79,8 +79,7 @@ struct Newcomer {
     /// the first entry that it can't read, and by then it may have replaced a voter.
     private func checkLevel(against cluster: ClusterStatus) throws(CommandError) {
         guard let needed = cluster.featureLevel else { return }
-        // `commands` is the highest feature level that the node's program supports.
-        let commands = status.document?["program"]?["commands"]?.integer
+        let commands = status.programLevel
         // A node that knows no members reports the highest level that it accepts.
         let accepted = status.members.isEmpty ? status.featureLevel : nil
         guard let level = accepted ?? commands, level < needed else { return }
@@ -94,9 +93,4 @@ struct Newcomer {
             }
         throw CommandError("the node at \(url) \(problem)")
     }
-}
-
-extension ClusterStatus {
-    fileprivate var document: JSONValue? { try? JSONValue(parsing: bytes) }
-    fileprivate var featureLevel: Int64? { document?["feature_level"]?.integer }
 }

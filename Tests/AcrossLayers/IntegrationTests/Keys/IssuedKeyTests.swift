@@ -114,22 +114,5 @@ extension ClusterTests {
                 #expect((first.elements + rest.elements).map { $0["key_id"]?.text } == ids)
             }
         }
-
-        @Test func waitUntilAllMembersKnowThem() throws {
-            try withCluster(.one, settings: ["feature_level_max": "8"]) { cluster in
-                let sale = try Sale(in: cluster)
-                let new = Call.post("/keys", #"{"name":"n","role":"buyer"}"#).asAdmin
-                try cluster.send(new, to: 1).expect(503)
-                let log = Call.get("/events/\(sale.event)/log").asAdmin
-                #expect(try cluster.persist(log).json?["data"] == .array([]))
-                try cluster.kill([1])
-                try cluster.start(
-                    1, with: cluster.files.variant(of: 1, settings: ["feature_level_max": "9"]))
-                try cluster.persist(new).expect(201)
-                // The same requests are still replays.
-                #expect(try Sale(in: cluster).event == sale.event)
-                #expect(try cluster.persist(log).json?["data"] == .array([]))
-            }
-        }
     }
 }

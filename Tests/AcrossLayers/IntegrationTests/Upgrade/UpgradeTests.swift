@@ -5,10 +5,10 @@ import Testing
 
 extension ClusterTests {
     @Suite struct UpgradeTests {
-        /// Every node starts at the first release's level, and is restarted at a later one. One of
+        /// Every node starts at the last release's level, and is restarted at this one's. One of
         /// them dies as the leader in between.
         @Test func rollingUpgradeKeepsSelling() throws {
-            let old = ["feature_level_max": "3"]
+            let old = ["feature_level_max": "15"]
             try withCluster(.three, .late, settings: old) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
@@ -25,15 +25,17 @@ extension ClusterTests {
                 try sell(0)
                 for node in cluster.nodes {
                     try cluster.lead(node)
-                    try expectLevel(3, of: node, in: cluster)
+                    try expectLevel(15, of: node, in: cluster)
                     try cluster.kill([node])
                     try cluster.start(
                         node,
-                        with: cluster.files.variant(of: node, settings: ["feature_level_max": "5"]))
+                        with: cluster.files.variant(of: node, settings: ["feature_level_max": "16"])
+                    )
                     try sell(node)
                     try cluster.awaitReady()
+                    if node == 2 { try expectHeldBack(by: 3, in: cluster) }
                 }
-                for node in cluster.nodes { try expectLevel(5, of: node, in: cluster) }
+                for node in cluster.nodes { try expectLevel(16, of: node, in: cluster) }
                 #expect(try cluster.persist(sale.hold(["S-A-25"], key: "new")).status == 201)
                 #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
                 for order in orders {
@@ -41,6 +43,15 @@ extension ClusterTests {
                     #expect(answer["status"]?.text == "confirmed")
                 }
                 #expect(try cluster.charges().count == orders.count)
+            }
+        }
+
+        private func expectHeldBack(by node: Int, in cluster: TestCluster) throws {
+            let url = "http://127.0.0.1:\(cluster.files.httpPort(of: 1))"
+            let lines = "feature level 15\nheld back by node \(node): its feature_level_max is 15\n"
+            _ = try eventually("the status has the lines \(lines)") {
+                try Program.run(["cluster", "status", "--url", url]).output.contains(lines)
+                    ? true : nil
             }
         }
 

@@ -1,4 +1,5 @@
 import API
+import Inventory
 import NodeCore
 import Primitives
 import Testing
@@ -11,6 +12,7 @@ import Wire
     private var heardAt: [MonotonicTime?] = [nil, nil, nil]
     /// Whether the other members hear those that node 1 doesn't.
     private var othersHearAll = false
+    private var levels = [FeatureLevel.current, .current, .current]
     private var settings: [SharedSettings?] = Array(
         repeating: SharedSettings(
             times: RetentionTimes(
@@ -27,6 +29,7 @@ import Wire
                 var status = MemberNews(
                     id: NodeID(UInt16(index + 1)), heardAt: heardAt[index],
                     settings: settings[index])
+                status.featureLevel = levels[index]
                 status.silenceAtOthers =
                     othersHearAll ? .zero : heardAt[index].map { now.milliseconds(since: $0) }
                 return status
@@ -37,6 +40,15 @@ import Wire
                 at: Instant(monotonic: now, wall: .zero))
         }
         return incidents.map { "\($0.code): \($0.detail)" }
+    }
+
+    @Test mutating func memberBelowTheOldestWrittenLevelIsNamedAtOnce() {
+        levels[1] = .oldestWritten
+        #expect(details(after: 1) == [])
+        levels[1] = .v14
+        let found = details(after: 1)
+        #expect(found.count == 1)
+        #expect(found.allSatisfy { $0.hasPrefix("member_held_back: Node 2 is held back at") })
     }
 
     private mutating func change(_ setting: SharedSetting, on node: Int) throws {

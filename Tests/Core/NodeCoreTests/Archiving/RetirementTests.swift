@@ -9,10 +9,9 @@ import Wire
 /// Past events are archived and purged automatically, under any leader.
 @Suite struct RetirementTests {
     private static func cluster(
-        archive: Int64, purge: Int64, stepMax: UInt32 = 2, old: NodeID? = nil
+        archive: Int64, purge: Int64, stepMax: UInt32 = 2
     ) -> NodeCluster {
         NodeCluster(nodes: 3) {
-            if $0.raft.id == old { $0.featureLevel = .v1 }
             $0.retirement = RetentionPolicy(
                 archiveAge: .seconds(archive), purgeAge: .seconds(purge), stepMax: stepMax)
             $0.feedAge = .seconds(purge)
@@ -129,22 +128,6 @@ import Wire
     }
 
     private static let day = Milliseconds.seconds(86_400)
-
-    /// A member with an older program would have to stop at the command.
-    @Test func aCommandWaitsUntilAllMembersCanReadIt() throws {
-        let old = NodeID(2)
-        var cluster = Self.cluster(archive: 5, purge: 1_000, old: old)
-        let sale = cluster.openSale()
-        cluster.run(for: .seconds(10))
-        #expect(Self.stages(cluster, sale.event) == [.live])
-        cluster.crash(old)
-        cluster.run(for: .seconds(10))
-        let leader = try #require(cluster.leader)
-        #expect(cluster.core(leader).inventory.stage(of: sale.event) == .live)
-        cluster.start(old)
-        cluster.run(for: .seconds(10))
-        #expect(Self.stages(cluster, sale.event) == [.archived])
-    }
 
     /// A former leader's step must not keep the next leader from proposing its own. A node that
     /// restarts in between continues from its rows.

@@ -40,21 +40,15 @@ import Testing
         #expect(checkout.cluster.answer(to: commit).summary == "order confirmed")
     }
 
-    @Test(arguments: [FeatureLevel.v11, .current])
-    func withOwnASeatThatOvertakesAFreeCommitIsNeitherBookedNorLocked(_ level: FeatureLevel) throws
-    {
-        var checkout = Checkout {
-            $0.paymentProvider = PaymentRow.own
-            $0.featureLevel = level
-        }
+    @Test func withOwnASeatThatOvertakesAFreeCommitIsNeitherBookedNorLocked() throws {
+        var checkout = Checkout { $0.paymentProvider = PaymentRow.own }
         let hold = try freeHold(in: &checkout)
         var change = HoldAmendment(hold: hold, extendSeconds: nil, releaseSeats: [], key: nil)
         change.addSeats = [NodeSale.seat(6)]
         change.seatsMax = 10
         checkout.cluster.submit(.amendHold(change), to: checkout.leader)
         #expect(
-            checkout.cluster.answer(to: purchase(hold, .token("x"))).summary
-                == (level == .current ? "no provider" : "payment declined"))
+            checkout.cluster.answer(to: purchase(hold, .token("x"))).summary == "no provider")
         #expect(checkout.inventory.hold(hold)?.status == .held)
         #expect(checkout.cluster.provider.log.isEmpty)
     }
@@ -73,11 +67,5 @@ import Testing
         #expect(summary(expecting: 0) == "amount changed to 5000")
         #expect(["order confirmed", "seller takes money"].contains(summary(expecting: 5_000)))
         #expect(["order confirmed again", "seller takes money"].contains(summary(expecting: 1)))
-    }
-
-    @Test func anExpectedAmountIsNotLoggedUntilAllMembersKnowIt() {
-        var checkout = Checkout { $0.featureLevel = .v11 }
-        let commit = purchase(checkout.sale.holdID(1), .token("tok_visa"), expecting: 1)
-        #expect(checkout.cluster.answer(to: commit).summary == "membersAreOlder")
     }
 }

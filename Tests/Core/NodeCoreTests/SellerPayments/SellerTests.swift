@@ -74,16 +74,6 @@ import Testing
         #expect(window.cluster.answer(to: purchase(window, .token(""))).summary == "buyer must act")
     }
 
-    /// A member that is not updated yet could not read these commands.
-    @Test func sellerCommandsWaitForOlderMembers() {
-        var checkout = Checkout { $0.featureLevel = .v4 }
-        #expect(checkout.cluster.answer(to: purchase(checkout, cash)).summary == "membersAreOlder")
-        let part = WriteOperation.cancelOrder(
-            checkout.sale.orderID(2), seats: [NodeSale.seat(0)], refundBits: 1)
-        #expect(checkout.commit().summary == "order confirmed")
-        #expect(checkout.cluster.answer(to: part).summary == "membersAreOlder")
-    }
-
     // MARK: the feed
 
     private func feed(

@@ -61,6 +61,7 @@ extension NamedSchema {
         fields.nullable("raft_address", contact?.raftAddress)
         fields.nullable("match_index", member?.matchIndex?.rawValue)
         fields.always("healthy", member?.isHealthy)
+        fields.optional("feature_level_max", member?.featureLevel?.rawValue)
     }
 
     private static let roles = Schema.oneOf(

@@ -97,16 +97,12 @@ extension Request {
 }
 
 extension Incoming {
-    /// The state that `If-Match` expects the event to have. An `ETag` from an earlier version has a
-    /// revision, but names no history (see `EventVersion`).
-    fileprivate func expectedState() throws(Problem) -> (Revision?, SeenHistory) {
-        guard let text = head.fields.text("if-match"), text != "*" else { return (nil, .any) }
-        if let version = EventVersion(text) { return (version.revision, .named(version.history)) }
-        let digits = text.split(separator: "\"").last?.prefix { $0 != "-" }
-        guard let revision = digits.flatMap({ UInt64($0) }) else {
-            throw Problem(
-                .revisionMismatch, "If-Match must be an ETag of this event.")
+    /// The state that `If-Match` expects the event to have.
+    fileprivate func expectedState() throws(Problem) -> (Revision?, HistoryID?) {
+        guard let text = head.fields.text("if-match"), text != "*" else { return (nil, nil) }
+        guard let version = EventVersion(text) else {
+            throw Problem(.revisionMismatch, "If-Match must be an ETag of this event.")
         }
-        return (Revision(revision), .unnamed)
+        return (version.revision, version.history)
     }
 }

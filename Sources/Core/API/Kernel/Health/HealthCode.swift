@@ -13,6 +13,7 @@ package enum HealthCode: String, CaseIterable, Sendable {
     case underRepair = "under_repair"
     case showInPast = "show_in_past"
     case memberDown = "member_down"
+    case memberHeldBack = "member_held_back"
     case settingsDiffer = "settings_differ"
     case oldNodeRunning = "old_node_running"
 

@@ -1,9 +1,10 @@
+import Inventory
 package import NodeCore
 package import Primitives
 import Wire
 
-// Finds what is wrong among the cluster's nodes, for `GET /health`: nodes that are silent, and
-// settings that differ between nodes.
+// Finds what is wrong among the cluster's nodes, for `GET /health`: nodes that are silent or held
+// back, and settings that differ between nodes.
 
 /// The settings that should be the same on all nodes. Nodes send each other a digest of each, in
 /// this order, so add new cases only at the end.
@@ -71,9 +72,21 @@ extension Finding {
             + silent.filter { !awaited.contains($0.id) }.map {
                 silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
             }
+            + present.compactMap(heldBack)
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {
                 difference(in: $1, at: $0, among: present)
             }
+    }
+
+    /// Describes a member that accepts none of the levels that this version writes.
+    private static func heldBack(_ member: MemberNews) -> Finding? {
+        guard let level = member.featureLevel, level < .oldestWritten else { return nil }
+        return Finding(
+            code: HealthCode.memberHeldBack.rawValue,
+            detail:
+                "Node \(member.id) is held back at feature level \(level.rawValue), so nodes of "
+                + "this version can't lead. Remove `feature_level_max` from its configuration, and "
+                + "restart it.")
     }
 
     /// Describes a node in doubt that waits for a member.

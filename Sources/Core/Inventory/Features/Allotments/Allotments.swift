@@ -63,15 +63,6 @@ package struct SetAllotment: Hashable, Sendable {
         self.event = event
         self.name = name
     }
-
-    /// Drops a removal of `afterClosing` during an upgrade, while some nodes can't read that field.
-    /// The removal changes nothing then, because no allotment can have the field yet. A client asks
-    /// for it anyway if it sends back a whole allotment, and would otherwise be refused.
-    package func withoutNoOpRemoval(at level: FeatureLevel) -> SetAllotment {
-        var change = self
-        change.omit(\.afterClosing, if: nil, at: level)
-        return change
-    }
 }
 
 extension SetAllotment {

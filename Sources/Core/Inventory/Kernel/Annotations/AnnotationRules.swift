@@ -46,7 +46,7 @@ extension EventShard {
         guard !holdTerms.isEmpty, let row = holdTerms[hold.number] else { return true }
         let asked = command.annotations
         // Nodes at feature level 9 stored the annotations without the holder's language.
-        return row.wasCreated(with: asked) || row.wasCreated(with: asked?.readable(at: .v9))
+        return row.wasCreated(with: asked) || row.wasCreated(with: asked?.withoutLanguage)
     }
 }
 

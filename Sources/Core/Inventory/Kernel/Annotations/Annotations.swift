@@ -56,12 +56,11 @@ package struct Annotations: Hashable, Sendable {
 
     package var isEmpty: Bool { reference == nil && !arePersonal }
 
-    /// The annotations without the holder's language, if the feature level is below 10. Members at
-    /// such a level would take the language for a part of the address.
-    package func readable(at level: FeatureLevel) -> Annotations {
-        var readable = self
-        if !level.hasLanguages { readable.holder?.language = nil }
-        return readable
+    /// The annotations as level 9 stored them.
+    var withoutLanguage: Annotations {
+        var annotations = self
+        annotations.holder?.language = nil
+        return annotations
     }
 
     /// Whether an erasure has something to remove.

@@ -76,22 +76,8 @@ package struct AmendEvent: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
-        try visitor.added(2, "public_types", &publicTypes, since: .v11, before: .omitted)
-        try visitor.added(
-            3, "price_categories", &priceCategories, since: .v15, before: .ignoredWithWarning)
-    }
-
-    /// The same change without the removal of fields that no event has at this level. A client that
-    /// sends back the whole event asks to remove them, and older members couldn't read that.
-    package func withoutIdleRemovals(at level: FeatureLevel) -> AmendEvent {
-        var change = readable(at: level)
-        change.omit(\.cancelAt, if: nil, at: level)
-        change.omit(\.description, if: nil, at: level)
-        change.omit(\.imageURL, if: nil, at: level)
-        change.omit(\.endsAt, if: nil, at: level)
-        change.omit(\.ticketTypes, if: [], at: level)
-        change.omit(\.priceCategories, if: [], at: level)
-        return change
+        try visitor.added(2, "public_types", &publicTypes, since: .v11)
+        try visitor.added(3, "price_categories", &priceCategories, since: .v15)
     }
 }
 

@@ -386,9 +386,6 @@ extension Layout {
 
     func isStanding(_ row: Int) -> Bool { rows[row].isStanding }
 
-    /// Whether its encoding uses the later version.
-    var hasMarks: Bool { rows.contains { $0.isStanding || !$0.marks.isEmpty } }
-
     func isAccessible(_ seat: Int, inRow row: Int) -> Bool {
         !rows[row].marks.isEmpty
             && rows[row].marks[seat - Int(rows[row].start)].contains(.accessible)

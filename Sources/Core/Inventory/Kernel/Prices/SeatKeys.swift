@@ -90,14 +90,3 @@ extension RandomAccessCollection<UInt8> where Index == Int {
         }
     }
 }
-
-extension FeatureLevel {
-    /// The level that an event's prices need beyond that of their command, which only the venue's
-    /// layout can tell.
-    package init(of prices: [SectionPrice], _ types: [TicketType], in layout: Layout) {
-        let namesSeats = (prices + types.flatMap(\.prices)).contains {
-            layout.seatKey(Array($0.section.utf8)) != nil
-        }
-        self = namesSeats ? .v14 : .v1
-    }
-}

@@ -29,9 +29,8 @@ extension EventShard {
         var row = EventRow(
             number: events.endIndex.number, content: command,
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
-        // An event normally gets `terms` at its first change. At startup, `levelOfRows` takes terms
-        // as proof of feature level 7. Prices for single rows of seats need that level, so such an
-        // event has terms from the start.
+        // An event normally gets `terms` at its first change. One with prices for single rows of
+        // seats has them from the start, and stored digests depend on that.
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
         prepareCreation(of: &row, at: now)

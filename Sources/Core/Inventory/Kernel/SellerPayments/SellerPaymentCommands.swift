@@ -38,8 +38,7 @@ package struct BookPaid: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
-        try visitor.added(
-            1, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
+        try visitor.added(1, "expected_amount", &expectedAmount, since: .v12)
         try visitor.added(2, "inherited", &inherited, since: .v12)
     }
 }
@@ -69,9 +68,8 @@ package struct SettlePayment: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
-        try visitor.added(1, "method", &method, since: .v11, before: .omitted)
-        try visitor.added(
-            2, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
+        try visitor.added(1, "method", &method, since: .v11)
+        try visitor.added(2, "expected_amount", &expectedAmount, since: .v12)
         try visitor.added(3, "inherited", &inherited, since: .v12)
         try visitor.added(4, "refund_if_unused", &refundsIfUnused, since: .v14)
     }

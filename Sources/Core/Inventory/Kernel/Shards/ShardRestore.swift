@@ -362,32 +362,8 @@ extension InventoryRestoreError: CustomStringConvertible {
     }
 }
 
-// Finds the *feature level* at startup. It is the version of the commands and rules that all
-// members have agreed on, and a restart must not make a node forget it. The system shard doesn't
-// store the lower levels, but some rows prove one. For example, only level 8 can have written a
-// hold's terms, so a shard with such a row has reached at least that level.
-
 extension Inventory {
     /// The highest level of any applied entry. A member that can't read such entries can't rejoin.
-    package var appliedLevel: FeatureLevel { max(system.level, levelOfRows) }
-}
-
-extension SystemShard {
-    /// A level that some entry must have had, according to the rows.
-    var levelOfRows: FeatureLevel {
-        layouts.values.contains(where: \.hasMarks) ? .v8 : .v1
-    }
-}
-
-extension EventShard {
-    /// The same for an event's shard.
-    var levelOfRows: FeatureLevel { max(levelOfFeatures, levelOfSale) }
-
-    private var levelOfSale: FeatureLevel {
-        let hasTerms =
-            !holdTerms.isEmpty || orders.presentIndices.contains { orders[$0].row.terms != nil }
-        if hasTerms { return .v8 }
-        if events.presentIndices.contains(where: { events[$0].row.terms != nil }) { return .v7 }
-        return feed.count > 0 || retired.feed != .zero ? .v5 : .v1
-    }
+    /// The files don't store levels below 9, so a state that was read from such files has level 1.
+    package var appliedLevel: FeatureLevel { system.level }
 }

@@ -98,8 +98,7 @@ package struct CreateEvent: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
-        try visitor.added(
-            2, "price_categories", &priceCategories, since: .v15, before: .ignoredWithWarning)
+        try visitor.added(2, "price_categories", &priceCategories, since: .v15)
     }
 }
 

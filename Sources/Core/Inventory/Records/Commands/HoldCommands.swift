@@ -52,7 +52,7 @@ package struct HoldSeats: Hashable, Sendable {
         // A plain hold has no options, and returns before anything is copied.
         guard case .present = _options, let former = options?.pick?.priceMin else { return }
         var priceMin = former == 0 ? nil : former
-        try visitor.added(1, "price_min", &priceMin, since: .v15, before: .ignoredWithWarning)
+        try visitor.added(1, "price_min", &priceMin, since: .v15)
         if let priceMin, priceMin != former { options?.pick?.priceMin = priceMin }
     }
 

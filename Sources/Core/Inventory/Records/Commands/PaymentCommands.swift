@@ -50,8 +50,7 @@ package struct BeginPayment: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "reservation", &isPayLater, since: .v11)
-        try visitor.added(
-            2, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
+        try visitor.added(2, "expected_amount", &expectedAmount, since: .v12)
         try visitor.added(3, "inherited", &inherited, since: .v12)
     }
 }
@@ -189,10 +188,9 @@ package struct ObserveRefund: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
-        try visitor.added(1, "waits_for", &wait, since: .v11, before: .omitted)
-        try visitor.added(2, "method", &method, since: .v12, before: .ignoredWithWarning)
-        try visitor.added(
-            3, "expected_amount", &expectedAmount, since: .v13, before: .ignoredWithWarning)
+        try visitor.added(1, "waits_for", &wait, since: .v11)
+        try visitor.added(2, "method", &method, since: .v12)
+        try visitor.added(3, "expected_amount", &expectedAmount, since: .v13)
         try visitor.added(4, "payout_status", &payoutStatus, since: .v14)
     }
 }

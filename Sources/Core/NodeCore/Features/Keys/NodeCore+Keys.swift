@@ -61,7 +61,7 @@ extension NodeCore {
         }
     }
 
-    func plan(_ command: KeyCommand) -> Plan {
+    mutating func plan(_ command: KeyCommand) -> Plan {
         if case .revoke(let revocation) = command, inventory.keyring[revocation.key] == nil {
             return .refuse(.feature(.keys(.notFound)))
         }
@@ -70,10 +70,7 @@ extension NodeCore {
                 Owner.isVisible(inventory.owner(of: event), to: key.organization)
             else { return .refuse(.notFound(.event)) }
         }
-        guard members.featureLevel >= Command.system(.keys(command)).featureLevel else {
-            return .answer(.unavailable(.membersAreOlder))
-        }
-        return .propose(.system(.keys(command)))
+        return proposal(.system(.keys(command)))
     }
 
     /// Plans a write if the requester may make it, and attributes its command to the requester.
@@ -108,9 +105,7 @@ extension NodeCore {
     }
 
     /// Attributes the plan's command to the requester's key, so that the event's log can say who
-    /// asked for it. While a member's version can't read attributed commands, the plan stays as it
-    /// is, so the request works but its key isn't recorded. `command.isAttributed` means that this
-    /// kind of command records a key.
+    /// asked for it. `command.isAttributed` means that this kind of command records a key.
     func attributed(_ plan: Plan, by requester: Requester) -> Plan {
         // A step is a command that must be applied before the write's own. Only a seller's steps
         // are attributed.
@@ -119,9 +114,9 @@ extension NodeCore {
         {
             return .step(.attributed(by: requester.owner, shard, command))
         }
-        guard members.featureLevel.hasAttributedCommands,
-            case .propose(.shard(let shard, let command)) = plan, command.isAttributed
-        else { return plan }
+        guard case .propose(.shard(let shard, let command)) = plan, command.isAttributed else {
+            return plan
+        }
         // The key on a `beginPayment` is recorded as the order's seller, so a buyer's key is left
         // out.
         if case .beginPayment = command, !requester.maySell { return plan }

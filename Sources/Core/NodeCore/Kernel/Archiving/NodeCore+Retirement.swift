@@ -22,7 +22,7 @@ extension NodeCore {
         // Only a leader has this time. If the clocks jump ahead, it follows only after an hour
         // (`RetirementClock`), so that a wrong time deletes nothing.
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
-            members.featureLevel.hasArchiving, !isUnderRepair,
+            !isUnderRepair,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
             let ages = agreedRetirement,
             let command = retirement.step(

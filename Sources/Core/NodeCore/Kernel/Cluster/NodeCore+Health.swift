@@ -15,7 +15,8 @@
 //
 // A wrong clock only delays the campaign, because its node may be the only one that can win. Such a
 // leader does no harm, because its stamps follow the majority's clocks. Outdated API keys
-// delay it in the same way (`NodeCore+InstalledKeys.swift`).
+// delay it in the same way (`NodeCore+InstalledKeys.swift`), and so do members that are held back
+// (`NodeCore+HeldBack.swift`).
 //
 // A node halts if a majority agrees on a state that differs from its own, because even its reads
 // could be wrong.
@@ -33,7 +34,7 @@ struct HealthState: Sendable {
     fileprivate(set) var isLogStalled = false
     /// Members' states differ, and no majority is known to have the same state as this node.
     fileprivate(set) var isStateDisputed = false
-    /// Since when this node has had a wrong clock or outdated keys, and followed no other node.
+    /// Since when this node has been the last choice as a leader, and followed no other node.
     fileprivate var outvotedSince = MonotonicTime.zero
 
     /// - Parameter peers: the other voters.
@@ -91,7 +92,9 @@ extension NodeCore {
     /// clock, so that leader hears no quorum at all, and Raft deposes it anyway (CheckQuorum).
     mutating func updateEligibility() {
         let followsAnother = raft.leader != nil && !isLeading
-        let isLastChoice = clocks.isOutvoted || health.keys.standing.isOutdated
+        let isLastChoice =
+            clocks.isOutvoted || health.keys.standing.isOutdated
+            || members.heldBackLevel != nil
         if !isLastChoice || followsAnother { health.outvotedSince = now.monotonic }
         var givesWay = isLastChoice && now.monotonic < health.outvotedSince + campaignDelay
         // A planted bug, which only the simulator can switch on.

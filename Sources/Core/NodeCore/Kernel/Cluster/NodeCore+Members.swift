@@ -2,7 +2,8 @@
 //
 // Four times a second, each node sends the others gossip: a report of its state digest, free space,
 // settings and feature level. The feature level says which commands its version can apply. A leader
-// writes entries at the lowest level of all members, so if they report 13, 13 and 12, it uses 12.
+// writes entries at the lowest level of all members, so if they report 16, 16 and 15, it uses 15.
+// `NodeCore+HeldBack.swift` handles members that report less than this version writes.
 //
 // The gossip also tells a node that it was removed. The last part of this file passes an operator's
 // request to add or remove a member on to Raft.
@@ -19,7 +20,9 @@ struct MembersState: Sendable {
     fileprivate(set) var reports = PeerReports()
     /// The highest level that all members support, and so the level of the entries that this node
     /// would write.
-    fileprivate(set) var featureLevel = FeatureLevel.v1
+    fileprivate(set) var featureLevel = FeatureLevel.oldestWritten
+    /// The lowest level of a voter for which this node must not write (`NodeCore+HeldBack.swift`).
+    fileprivate(set) var heldBackLevel: FeatureLevel?
     /// The level of the log's last entry when this node began to lead, or last proposed an entry.
     /// Later entries must not have a lower level.
     fileprivate var levelInLog = FeatureLevel.v1
@@ -43,22 +46,19 @@ struct MembersState: Sendable {
 
     /// Remembers the level of an entry that was just proposed. The entry may not be applied for a
     /// while, and no later one may have a lower level.
-    mutating func didPropose() {
-        // The files don't record levels below 9, so a cluster at such a level may still return to a
-        // lower one.
-        if featureLevel.isStored { levelInLog = featureLevel }
-    }
+    mutating func didPropose() { levelInLog = featureLevel }
 
     /// Sets `featureLevel` to the lowest level in the members' last reports, but not below
     /// `appliedLevel`. A member that is down still counts, because it may return with its old
-    /// version. A member that has never reported counts as level 1.
+    /// version. A member that has never reported counts as the oldest that this version works with.
     /// - Parameter appliedLevel: the highest level of any applied entry, which every member could
     ///   read.
     fileprivate mutating func agreeOnFeatureLevel(
         of members: [Member], own id: NodeID, _ ownLevel: FeatureLevel, appliedLevel: FeatureLevel
     ) {
         let agreed = members.reduce(ownLevel) { level, member in
-            member.id == id ? level : min(level, reports[member.id]?.featureLevel ?? .v1)
+            let reported = member.id == id ? ownLevel : reports[member.id]?.featureLevel
+            return min(level, max(reported ?? .oldestWritten, .oldestWritten))
         }
         featureLevel = max(agreed, appliedLevel)
     }
@@ -78,7 +78,9 @@ struct PeerReports: Sendable {
 
     func report(of peer: NodeID) -> MemberNews {
         let report = reports.first { $0.peer == peer }
-        return MemberNews(id: peer, heardAt: report?.at, settings: report?.gossip.settings)
+        var news = MemberNews(id: peer, heardAt: report?.at, settings: report?.gossip.settings)
+        news.featureLevel = report?.gossip.featureLevel
+        return news
     }
 
     /// How long ago any peer last heard from the member, as far as their reports show.
@@ -204,9 +206,13 @@ extension NodeCore {
     ///   entry may not be applied yet, but this node must not write entries of a lower level.
     mutating func agreeOnFeatureLevel(inLog level: FeatureLevel) {
         members.levelInLog = level
+        let reached = max(inventory.appliedLevel, level)
         members.agreeOnFeatureLevel(
             of: raft.membership.members, own: raft.id, configuration.featureLevel,
-            appliedLevel: max(inventory.appliedLevel, level))
+            appliedLevel: reached)
+        // Once the log has such an entry, waiting can't help a member that is held back.
+        members.heldBackLevel =
+            reached < .oldestWritten ? raft.otherVoters.compactMap(levelIfHeldBack).min() : nil
     }
 
     private var memberList: MemberList {

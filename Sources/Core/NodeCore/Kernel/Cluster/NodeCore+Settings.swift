@@ -4,7 +4,7 @@
 // every member's settings would delete. If two members keep the feed's changes for 7 days and the
 // third for 30, they are kept for 30. Members report their settings in their gossip.
 
-import Inventory
+package import Inventory
 package import Primitives
 import Raft
 package import Wire
@@ -16,6 +16,8 @@ package struct MemberNews: Hashable, Sendable {
     package let heardAt: MonotonicTime?
     /// Nil if the member has been silent.
     package let settings: SharedSettings?
+    /// The highest level that the member accepts. Nil if it has been silent.
+    package var featureLevel: FeatureLevel?
     /// Whether a leader was elected without the member, although the member may have committed
     /// entries that no other has (`LogDoubt.swift`).
     package var mayHaveOnlyCopy = false

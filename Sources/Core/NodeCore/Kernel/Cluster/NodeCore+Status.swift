@@ -29,7 +29,8 @@ extension NodeCore {
             id: configuration.raft.id, role: roleName, term: raft.term, leader: raft.leader,
             commitIndex: raft.commitIndex, appliedIndex: appliedIndex, members: memberStatuses,
             digest: inventory.digest, incarnation: configuration.raft.incarnation,
-            bootstrapNode: raft.membership.bootstrapNode, featureLevel: members.featureLevel,
+            bootstrapNode: raft.membership.bootstrapNode,
+            featureLevel: members.heldBackLevel ?? members.featureLevel,
             isRemoved: isRemoved, impairments: impairments)
     }
 
@@ -44,7 +45,10 @@ extension NodeCore {
                 id: member.id, role: isOwn ? roleName : role(of: member.id),
                 matchIndex: isOwn ? raft.durableIndex : peer?.matchIndex,
                 isHealthy: isOwn || peer.map { $0.health == .healthy } ?? wasHeard(member.id),
-                contact: member.contact)
+                contact: member.contact,
+                featureLevel: isOwn
+                    ? configuration.featureLevel
+                    : members.reports.report(of: member.id).featureLevel)
         }
     }
 

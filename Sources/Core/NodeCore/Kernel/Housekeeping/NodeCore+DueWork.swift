@@ -16,16 +16,14 @@ extension NodeCore {
             return
         }
         var step = expiryStep
-        if members.featureLevel.keepsFeed {
-            let (times, areComplete) = retentionTimes
-            // After a sudden jump, the log's clock may be wrong by this many seconds. So the feed's
-            // changes are kept that much longer.
-            let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
-            // While a member's settings are unknown, and during a repair, no change is forgotten
-            // for its age. The limit on the number of changes still applies.
-            let seconds = UInt32(clamping: Int64(times.changeSeconds) + delay)
-            step.feedSeconds = areComplete && !isUnderRepair ? seconds : .max
-        }
+        let (times, areComplete) = retentionTimes
+        // After a sudden jump, the log's clock may be wrong by this many seconds. So the feed's
+        // changes are kept that much longer.
+        let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
+        // While a member's settings are unknown, and during a repair, no change is forgotten for
+        // its age. The limit on the number of changes still applies.
+        let seconds = UInt32(clamping: Int64(times.changeSeconds) + delay)
+        step.feedSeconds = areComplete && !isUnderRepair ? seconds : .max
         let due = expiry.due(
             in: &inventory, for: step, by: clock.stamp(at: now.monotonic), members.featureLevel,
             now: now.monotonic)
@@ -43,8 +41,8 @@ extension NodeCore {
     /// takes effect with the first entry that uses it, and an idle cluster would never write that
     /// entry. An `ExpireDue` for the system shard is always harmless, so it serves as that entry.
     mutating func proposeLevel(_ effects: inout Effects) {
-        guard members.featureLevel > inventory.appliedLevel, members.featureLevel.isStored,
-            raft.hasCommittedInTerm, proposals.count == 0
+        guard members.featureLevel > inventory.appliedLevel, raft.hasCommittedInTerm,
+            proposals.count == 0
         else { return }
         enqueue(.system(.expireDue(expiryStep)), &effects)
     }

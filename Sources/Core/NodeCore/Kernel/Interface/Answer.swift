@@ -177,15 +177,18 @@ package struct MemberStatus: Hashable, Sendable {
     package var isHealthy: Bool
     /// The member's addresses, if the log has them.
     package var contact: Contact?
+    /// The highest level that the member accepts. Nil if it has been silent since this node started.
+    package var featureLevel: FeatureLevel?
     package init(
         id: NodeID, role: RoleName, matchIndex: LogIndex?, isHealthy: Bool,
-        contact: Contact? = nil
+        contact: Contact? = nil, featureLevel: FeatureLevel? = nil
     ) {
         self.id = id
         self.role = role
         self.matchIndex = matchIndex
         self.isHealthy = isHealthy
         self.contact = contact
+        self.featureLevel = featureLevel
     }
 }
 
@@ -204,7 +207,7 @@ package struct StatusView: Sendable {
     /// `ClusterMembership.bootstrapNode`. The same on all nodes of a cluster, and different in
     /// every other cluster.
     package var bootstrapNode: NodeInstance?
-    /// The level of the entries that this node would write.
+    /// The level of the entries that a leader would write, as far as this node knows.
     package var featureLevel: FeatureLevel
     /// Whether the node used to be a member and no longer is.
     package var isRemoved: Bool

@@ -55,7 +55,9 @@ package indirect enum WriteOperation: Sendable {
     case amendVenue(AmendVenue)
     case setDrawing(NewDrawing)
     case createEvent(CreateEvent)
-    case amendEvent(AmendEvent, seenIn: SeenHistory = .any)
+    /// A history is all states since a cluster was founded or restored. The revision that the
+    /// organizer has seen means something else in another one.
+    case amendEvent(AmendEvent, seenIn: HistoryID? = nil)
     case setBlocked(
         event: EventID, seats: [String], target: SetBlocked.Target, allotment: String? = nil)
     case feature(FeatureCommand)
@@ -91,14 +93,11 @@ package struct NewVenue: Sendable {
     /// The encoded layout, already split into pieces that each fit into one command. Splitting a
     /// large layout would block the node's thread.
     package let layout: [[UInt8]]
-    /// Whether the layout's encoding can only be read at feature level 8 or above.
-    package let hasMarks: Bool
     package init(
         venue: VenueID, owner: String, name: String, layout: [UInt8], layoutHash: UInt128,
         bodyHash: UInt128
     ) {
         self.layout = ImportVenuePart.pieces(of: layout)
-        hasMarks = LayoutCodec.hasMarks(layout)
         content = PublishVenue(
             venue: venue, owner: owner, name: name, partCount: UInt32(self.layout.count),
             layoutHash: layoutHash, bodyHash: bodyHash)
@@ -253,16 +252,6 @@ package struct ProviderNotice: Sendable {
         givenHash = bodyHash
         self.refundBits = refundBits
     }
-}
-
-/// The history in which an organizer saw the event that they are changing. A history is all states
-/// since a cluster was founded or restored, so a revision means something else in another one.
-package enum SeenHistory: Hashable, Sendable {
-    /// The request doesn't say which revision the organizer saw.
-    case any
-    case named(HistoryID)
-    /// The organizer saw the event through an earlier version, whose tags name no history.
-    case unnamed
 }
 
 /// Requests that change nothing.

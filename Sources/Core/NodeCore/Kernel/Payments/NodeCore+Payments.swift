@@ -238,18 +238,10 @@ extension NodeCore {
             effects.events.append(.providerUnreachable(subject, reason: reason))
         case .mismatched(let payment, let found):
             effects.events.append(.paymentMismatched(payment, found: found))
-        case .observed(let observation):
-            let report = observation.withReadableCause(at: members.featureLevel)
+        case .observed(let report):
             enqueue(.shard(report.payment.shard, .observePayment(report)), &effects)
         case .refunded(let report):
-            let observation = report.readable(at: members.featureLevel)
-            // Members with older versions can't record a failed refund, so the provider is asked
-            // again later.
-            guard observation.status == .succeeded || members.featureLevel.hasFailedRefunds else {
-                payments.postpone(observation.refund)
-                break
-            }
-            enqueue(.shard(observation.refund.shard, .observeRefund(observation)), &effects)
+            enqueue(.shard(report.refund.shard, .observeRefund(report)), &effects)
         case .waitsForBuyer(let id, let reference):
             waitForBuyer(of: id, reference, &effects)
         }
@@ -270,9 +262,7 @@ extension NodeCore {
         }
         let report = ObserveRefund(refund: id, reference: "", status: .delayed, wait: wait)
         let command = Command.shard(id.shard, .observeRefund(report))
-        if members.featureLevel >= report.featureLevel, dryRun(command) == nil {
-            enqueue(command, &effects)
-        }
+        if dryRun(command) == nil { enqueue(command, &effects) }
     }
 
     /// The buyer is told what to do only once the log has the provider's id for the payment.
@@ -288,11 +278,7 @@ extension NodeCore {
                     actionTimeout: configuration.paymentActionTimeout)))
         // A dry run returns nil if the command would change the state, so the log lacks the id.
         // `follow` answers the buyer once the command is applied.
-        if members.featureLevel.hasTrackedPayments,
-            inventory.dryRun(track, at: .zero, by: .v5) == nil
-        {
-            return enqueue(track, &effects)
-        }
+        if dryRun(track) == nil { return enqueue(track, &effects) }
         for purchase in paymentWaiters.removeAll(for: id) { answer(purchase, of: id, &effects) }
     }
 

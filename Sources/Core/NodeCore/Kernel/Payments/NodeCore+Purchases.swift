@@ -11,11 +11,6 @@ import Primitives
 extension NodeCore {
     mutating func plan(_ payment: NewPayment) -> Plan {
         let command = command(of: payment)
-        // A member's version can't read one of the purchase's fields. After this answer, the API
-        // repeats the request without that field, and warns the client.
-        if members.featureLevel.ignoresField(of: command) {
-            return .answer(.unavailable(.membersAreOlder))
-        }
         let shard = payment.hold.shard
         // Here and below, `dryRun(…) == nil` means that the command would change the state. So
         // these checks refuse only new payments, and a repeated request gets its first answer
@@ -50,9 +45,8 @@ extension NodeCore {
         // to charge a token.
         switch payment.form {
         case .token(let token) where !token.isEmpty && !takesOwnPayments: return plan
-        // The buyer pays in the provider's own window, so no token is needed. `requiringLevel`
-        // rejects the purchase while a member's version is too old for that.
-        case .token where configuration.paysInWindow: return requiringLevel(plan)
+        // The buyer pays in the provider's own window, so no token is needed.
+        case .token where configuration.paysInWindow: return plan
         case .token:
             // Without a token that can be charged, only a free hold can be bought.
             let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
@@ -60,7 +54,7 @@ extension NodeCore {
             if costsMoney, dryRun(.shard(shard, command)) == nil {
                 return takesOwnPayments ? .refuse(.noProvider) : .answer(.tokenMissing)
             }
-            return requiringLevel(plan)
+            return plan
         case .paid, .paying: return plan
         }
     }
@@ -72,7 +66,7 @@ extension NodeCore {
             payment: PaymentID(beside: payment.hold, bits: payment.paymentBits),
             order: OrderID(beside: payment.hold, bits: payment.orderBits),
             deadline: configuration.paymentDeadline)
-        command.annotations = readable(payment.annotations)
+        command.annotations = payment.annotations
         command.expectedAmount = payment.expectedAmount
         switch payment.form {
         case .token(let token):

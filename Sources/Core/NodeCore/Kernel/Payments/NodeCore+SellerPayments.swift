@@ -15,8 +15,8 @@ extension NodeCore {
     /// back in a dispute (a chargeback). Below feature level 11, such refunds stayed due, so each
     /// leadership looks for leftovers once, among some of the due refunds at each tick.
     mutating func confirmChargedBack(_ effects: inout Effects) {
-        guard !features.chargedBackSearch.isOver, members.featureLevel.keepsLedger,
-            raft.hasCommittedInTerm, appliedIndex >= raft.commitIndex
+        guard !features.chargedBackSearch.isOver, raft.hasCommittedInTerm,
+            appliedIndex >= raft.commitIndex
         else { return }
         for report in inventory.nextChargedBackRefunds(&features.chargedBackSearch) {
             enqueue(.shard(report.refund.shard, .observeRefund(report)), &effects)
@@ -33,16 +33,7 @@ extension NodeCore {
         {
             report.expectedAmount = -Int64.max
         }
-        guard report.refundsIfUnused == nil || members.featureLevel.relaysProviders else {
-            return .answer(.unavailable(.membersAreOlder))
-        }
-        // A member's version can't read one of the report's fields. After this answer, the API
-        // repeats the request without that field, and warns the client.
-        if members.featureLevel.ignoresField(of: .settlePayment(report)) {
-            return .answer(.unavailable(.membersAreOlder))
-        }
-        let settlement = report.readable(at: members.featureLevel)
-        let plan = proposal(.settlePayment(settlement), of: report.payment, .payment)
+        let plan = proposal(.settlePayment(report), of: report.payment, .payment)
         guard report.isPaid, let payment = inventory.payment(report.payment) else { return plan }
         // A report about a provider's payment must go to the command, which refuses it.
         var isSellers = payment.provider == PaymentRow.external
@@ -73,26 +64,16 @@ extension NodeCore {
         }
         let id = payout.refund
         let reference = payout.reference
-        guard payout.payoutStatus == nil || members.featureLevel.relaysProviders else {
-            return .answer(.unavailable(.membersAreOlder))
-        }
-        if members.featureLevel.ignoresField(of: .observeRefund(payout)) {
-            return .answer(.unavailable(.membersAreOlder))
-        }
         // After an exchange between events, a refund may be passed on to the old event, which has
         // the money. It is then paid out there, under another id.
         guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn else {
             return .refuse(.notFound(.refund))
         }
-        // Check the report by the newest rules (`.current`), even if the cluster still applies
-        // entries by older ones. Older rules could accept a second payout of the same refund. This
-        // check catches that, unless both reports arrive at the same time.
+        // The rules give better reasons than the check below, so they are asked first.
         let report = ShardCommand.observeRefund(payout)
         let command =
             owner.map { Command.attributed(by: $0, id.shard, report) } ?? .shard(id.shard, report)
-        if case .refused(let refusal)? = inventory.dryRun(command, at: .zero, by: .current) {
-            return .refuse(refusal)
-        }
+        if case .refused(let refusal)? = dryRun(command) { return .refuse(refusal) }
         let isRepeatedReport = refund.status == .confirmed && refund.reference == reference
         // A person may pay if no provider can, or if the provider refused the last call for it. The
         // leader goes on asking such a provider, so that payout must not stay pending.
@@ -140,7 +121,6 @@ extension NodeCore {
         switch call.request {
         case .create(let payment) where isUnpayable(payment):
             let refusal = ObservePayment.nothingPaid(for: payment.id, .requestRefused)
-                .withReadableCause(at: members.featureLevel)
             enqueue(.shard(payment.id.shard, .observePayment(refusal)), &effects)
             return true
         case .refund where takesOwnPayments && !configuration.hasPaymentProgram:

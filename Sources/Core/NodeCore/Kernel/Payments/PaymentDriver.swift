@@ -137,9 +137,6 @@ package struct PaymentDriver: Sendable {
         }
     }
 
-    /// The log can't store the provider's answer yet, so the provider is asked again later.
-    mutating func postpone(_ refund: RefundID) { refunds.answered(refund) }
-
     func isRefused(_ refund: RefundID) -> Bool { refunds.refused.contains(refund) }
 
     /// Whether the provider has refused the refund, or lacks the money for it.

@@ -130,15 +130,6 @@ extension ObservePayment {
             refund: payment.refund, cause: cause)
     }
 
-    /// The same command, with the general cause `declined` if members of this feature level can't
-    /// read the detailed one.
-    func withReadableCause(at level: FeatureLevel) -> ObservePayment {
-        guard cause != .declined, level < featureLevel else { return self }
-        var observation = self
-        observation.cause = .declined
-        return observation
-    }
-
     /// The payment that took money at the provider. Nil if none did.
     var captured: ProviderPayment? {
         guard status == .succeeded else { return nil }

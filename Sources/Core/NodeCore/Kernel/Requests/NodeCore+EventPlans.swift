@@ -3,26 +3,20 @@ import Primitives
 import Wire
 
 // Plans the creation and the change of an event. Only the venue's layout can tell how the keys of
-// their prices are spelled, and which feature level those need.
+// their prices are spelled.
 
 extension NodeCore {
     mutating func planCreation(of request: CreateEvent) -> Plan {
         guard fitsEntry(.createEvent(request)) else { return .refuse(.pricesInvalid(.tooMany)) }
-        guard let layout = inventory.venue(request.venue)?.layout else {
-            return proposal(.createEvent(request), of: request.event, .event)
-        }
-        let event = request.spelled(as: layout)
-        let plan = proposal(.createEvent(event), of: event.event, .event)
-        return requiringLevel(plan, FeatureLevel(of: event.prices, event.ticketTypes, in: layout))
+        let event = inventory.venue(request.venue).map { request.spelled(as: $0.layout) } ?? request
+        return proposal(.createEvent(event), of: event.event, .event)
     }
 
     mutating func planChange(_ request: AmendEvent) -> Plan {
         guard fitsEntry(.amendEvent(request)) else { return .refuse(.pricesInvalid(.tooMany)) }
-        let change = resolve(request)
-        let plan = proposal(.amendEvent(change), of: change.event, .event)
-        guard let layout = inventory.event(change.event)?.content.layout else { return plan }
-        let level = FeatureLevel(of: change.prices ?? [], change.ticketTypes ?? [], in: layout)
-        return requiringLevel(plan, level)
+        let layout = inventory.event(request.event)?.content.layout
+        let change = layout.map { request.spelled(as: $0) } ?? request
+        return proposal(.amendEvent(change), of: change.event, .event)
     }
 }
 

@@ -65,18 +65,4 @@ extension NodeCore {
         else { return false }
         return hasSellersType(change.tickets, inventory.hold(change.hold)?.event.content)
     }
-
-    /// Adds an amendment's fares and annotations to its command. While a member's version has no
-    /// fares, they are left out of a request that also extends the hold or changes its seats. That
-    /// version ignores them in such a request, too.
-    func resolveDetails(
-        of amendment: HoldAmendment, in layout: Layout, for command: inout AmendHold
-    ) throws(Unresolved) {
-        let hasOtherChanges =
-            command.extendSeconds != nil || !command.releaseSeats.isEmpty
-            || !command.addSeats.isEmpty
-        guard members.featureLevel.hasFares || !hasOtherChanges else { return }
-        command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
-        command.annotations = amendment.annotations?.readable(at: members.featureLevel)
-    }
 }

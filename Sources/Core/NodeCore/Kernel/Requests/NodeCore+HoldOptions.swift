@@ -33,10 +33,8 @@ extension NodeCore {
         // tells the rules to keep them.
         let pricesGoInFares =
             hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
-        if members.featureLevel.hasFares {
-            resolved.fares = try fares(
-                options.tickets, pricesGoInFares ? hold.amounts ?? [:] : [:], in: layout)
-        }
+        resolved.fares = try fares(
+            options.tickets, pricesGoInFares ? hold.amounts ?? [:] : [:], in: layout)
         for (position, name) in options.sections.enumerated() {
             guard let section = layout.section(lookingLike: name) else {
                 throw Unresolved(.optionRefused(.unknownSection(position)))
@@ -52,18 +50,11 @@ extension NodeCore {
         }
         switch seats(exchange.seats, in: oldEvent?.layout ?? layout) {
         case .success(let seats):
-            // Older versions can't read `changesHands`, and don't need it, because they never check
-            // whose seats are exchanged. Every version that has moves can read it.
             let wanted = SeatExchange(
-                order: exchange.order, seats: seats,
-                changesHands: options.mayChangeHands
-                    && (isMove || members.featureLevel.keepsHolders))
-            var inheritsTypes = members.featureLevel.inheritsTicketTypes
+                order: exchange.order, seats: seats, changesHands: options.mayChangeHands)
+            resolved.exchangedTypes = inventory.ticketTypes(of: wanted)
             // A planted bug, which only the simulator can switch on.
-            plant(.typeNotInherited) { inheritsTypes = false }
-            if inheritsTypes {
-                resolved.exchangedTypes = inventory.ticketTypes(of: wanted)
-            }
+            plant(.typeNotInherited) { resolved.exchangedTypes = [] }
             if isMove {
                 // The old order may be in another shard, so the command has to carry its details.
                 do throws(Refusal) {
@@ -79,18 +70,6 @@ extension NodeCore {
             throw Unresolved(answer: .unknownSeats(unknown.positions, .exchanged))
         }
         return resolved
-    }
-
-    /// The change with its names spelled as in the venue's layout, and in a form that older members
-    /// can read if it has one.
-    func resolve(_ change: AmendEvent) -> AmendEvent {
-        // A client that sends back a whole event asks to remove the fields that it lacks, and older
-        // members can't read such a removal. No event can have those fields at their level, so the
-        // removals are dropped. A new leader knows the level only once everything committed is
-        // applied.
-        let change =
-            knowsAllCommitted ? change.withoutIdleRemovals(at: members.featureLevel) : change
-        return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change
     }
 
     /// The price of each seat: the seller's price, or else the event's. A repeated request gets the

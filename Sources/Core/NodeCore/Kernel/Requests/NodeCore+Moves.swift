@@ -88,8 +88,7 @@ extension NodeCore {
 
     /// Proposes the steps that no request waits for, such as those that a former leader has left.
     mutating func proposeMoveSteps(_ effects: inout Effects) {
-        guard members.featureLevel.hasMoves,
-            features.moves.beginCheck(at: now.monotonic, every: configuration.expiryInterval),
+        guard features.moves.beginCheck(at: now.monotonic, every: configuration.expiryInterval),
             canMove
         else { return }
         let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.examinedMax)
@@ -126,13 +125,6 @@ struct MoveSchedule: Sendable {
 }
 
 extension NodeCore {
-    /// The annotations (reference, metadata and holder) that every member can read. An older
-    /// version ignores newer annotations in a request, but would halt if it found them in the log.
-    /// So they are left out until all members are upgraded.
-    func readable(_ annotations: Annotations?) -> Annotations? {
-        members.featureLevel.hasAnnotations ? annotations?.readable(at: members.featureLevel) : nil
-    }
-
     /// The annotations that a move's new order inherits from the old one, including corrections
     /// that are proposed but not applied. Nil unless the command pays for a move.
     @inline(__always) mutating func inheritedAnnotations(of command: Command) -> Annotations? {

@@ -34,13 +34,12 @@ extension NodeCore {
         case .createVenue(let venue): plan(venue)
         case .amendVenue(let change) where inventory.venue(change.venue) == nil:
             .refuse(.notFound(.venue))
-        case .amendVenue(let change):
-            requiringLevel(.propose(.system(.amendVenue(change))), change.featureLevel)
-        case .setShop(let shop): plan(shop)
+        case .amendVenue(let change): proposal(.system(.amendVenue(change)))
+        case .setShop(let shop): proposal(.system(.setShop(shop)))
         case .setDrawing(let drawing): plan(drawing)
         case .createEvent(let event): planCreation(of: event)
         // The organizer saw the event in another history, for example before a restore.
-        case .amendEvent(_, let seen) where !isOurs(seen):
+        case .amendEvent(_, let history?) where history != inventory.history:
             .refuse(.eventInvalid(.otherHistory))
         case .amendEvent(let change, _): planChange(change)
         case .setBlocked(let event, let seats, let target, let allotment):
@@ -50,20 +49,16 @@ extension NodeCore {
             }
         case .feature(.wishes(.make(let wish))): plan(wish)
         case .feature(.allotments(let change)):
-            proposal(
-                .setAllotment(change.withoutNoOpRemoval(at: members.featureLevel)),
-                of: change.event, .event)
-        case .feature(.resend(let request)):
-            proposal(
-                .feature(.resend(request.readable(at: members.featureLevel))), of: request.event,
-                .event)
+            proposal(.setAllotment(change), of: change.event, .event)
         case .feature(let command):
             proposal(.feature(command), of: command.traits.event, .event)
         case .hold(let hold): plan(hold)
         case .amendHold(let amendment): plan(amendment)
         case .releaseHold(let hold): proposal(.releaseHold(hold), of: hold, .hold)
         case .purchase(let payment): plan(payment)
-        case .giveOrder(let command): settlement(of: command.order) ?? plan(command)
+        case .giveOrder(let command):
+            settlement(of: command.order)
+                ?? proposal(.giveOrder(command), of: command.order, .order)
         case .correctOrder(let command):
             settlement(of: command.order)
                 ?? proposal(.correctOrder(command), of: command.order, .order)
@@ -95,17 +90,7 @@ extension NodeCore {
         }
     }
 
-    private mutating func plan(_ command: Shop) -> Plan {
-        var shop = command
-        shop.omit(\.language, if: "", at: members.featureLevel)
-        return requiringLevel(.propose(.system(.setShop(shop))), shop.featureLevel)
-    }
-
     private mutating func plan(_ hold: NewHold) -> Plan {
-        // A new leader may not know yet that the event has a waiting room. `submit` never sends a
-        // plan's answer at once, but plans again when everything committed is applied. So this
-        // answer only postpones the hold.
-        if mayLackState(for: hold) { return .answer(.unavailable(.membersAreOlder)) }
         guard isOurs(hold.event), let layout = inventory.layout(ofEvent: hold.event) else {
             return .refuse(.notFound(.event))
         }
@@ -129,19 +114,14 @@ extension NodeCore {
                 event: hold.event, hold: HoldID(beside: hold.event, bits: hold.holdBits),
                 details, ttlSeconds: hold.ttlSeconds, amounts: amounts(of: details, in: hold),
                 options: options)
-            if let annotations = hold.annotations { command.annotations = readable(annotations) }
+            if let annotations = hold.annotations { command.annotations = annotations }
             addAdmission(of: hold, to: &command)
-            let plan = Plan.propose(.shard(hold.event.shard, .hold(command)))
             if let fares = options?.fares, !hold.isBySeller,
                 let refusal = refusal(ofBuyers: fares, in: .hold(command), at: hold.event)
             {
                 return .refuse(refusal)
             }
-            if members.featureLevel == .current { return plan }
-            // Work out the command's level without its ticket, which stays in `plan`.
-            // `addAdmission` has already dropped the ticket if a member can't read it.
-            command.ticketBits = nil
-            return requiringLevel(plan, command.featureLevel)
+            return proposal(.shard(hold.event.shard, .hold(command)))
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
         }
     }
@@ -161,20 +141,6 @@ extension NodeCore {
         id.group == configuration.group && id.shard.rawValue < inventory.shardCount
     }
 
-    /// Whether a revision that was seen in that history means the same state here.
-    private func isOurs(_ seen: SeenHistory) -> Bool {
-        switch seen {
-        case .any: true
-        case .named(let history): history == inventory.history
-        case .unnamed:
-            // A tag without a history may be from before a restore, so a restored cluster rejects
-            // it. A node that can't rule out a restore accepts it only while older members still
-            // make such tags.
-            !inventory.continuesBackup
-                && (configuration.beganEmpty || !members.featureLevel.hasHistoriesInTags)
-        }
-    }
-
     /// The id for a refund of the order's last successful payment that has none yet. It is derived
     /// from the payment's id. So if a restore has lost the refund, asking again gives the same id,
     /// and the provider doesn't pay twice.
@@ -190,24 +156,15 @@ extension NodeCore {
         _ command: ShardCommand, of id: ResourceID<Kind>, _ subject: Missing
     ) -> Plan {
         guard isOurs(id) else { return .refuse(.notFound(subject)) }
-        let command = Command.shard(id.shard, command)
-        // Usually, all members have the same version.
-        if members.featureLevel == .current { return .propose(command) }
-        // Some member can't read the command, so it would be rejected below. But an older leader
-        // may have carried out this request already, without its new fields. If so, repeat the
-        // answer.
-        if members.featureLevel < command.featureLevel, let outcome = dryRun(command) {
-            switch outcome {
-            case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
-            // Report a `cancel_at` in the past as such. After `membersAreOlder`, the API could
-            // repeat the request without that field, and the client would get the wrong reason.
-            case .refused(.eventInvalid(.cancellationInThePast)): return .answer(.outcome(outcome))
-            case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
-                .paidOut, .payout, .feature, .refused:
-                break
-            }
-        }
-        return requiringLevel(.propose(command), command.featureLevel)
+        return proposal(.shard(id.shard, command))
+    }
+
+    /// The plan to propose the command, or a 503 until every member can read it.
+    @inline(__always) mutating func proposal(_ command: Command) -> Plan {
+        // Usually, all members have the same version, and the command needn't be measured.
+        let isReadable =
+            members.featureLevel == .current || members.featureLevel >= command.featureLevel
+        return isReadable ? .propose(command) : .answer(.unavailable(.membersAreOlder))
     }
 
     /// A dry run: the command's outcome at `time` if it would change nothing, and nil if it would
@@ -254,11 +211,10 @@ extension NodeCore {
                 hold: amendment.hold, extendSeconds: amendment.extendSeconds,
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
-            // Below level 12, the command may say that a seller has sent it only if it adds seats.
-            let mayNameSeller = !added.isEmpty || members.featureLevel.managesPayLaterOrders
-            command.isBySeller = mayNameSeller && isExempt(seller: amendment.isBySeller)
+            command.isBySeller = amendment.isBySeller
+            command.annotations = amendment.annotations
             do throws(Unresolved) {
-                try resolveDetails(of: amendment, in: layout, for: &command)
+                command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
             } catch {
                 return .answer(error.answer)
             }
@@ -278,10 +234,7 @@ extension NodeCore {
         let content = venue.content
         let publish = SystemCommand.publishVenue(content)
         if let outcome = dryRun(.system(publish)) { return .answer(.outcome(outcome)) }
-        let layoutLevel: FeatureLevel = venue.hasMarks ? .v8 : .v1
-        guard members.featureLevel >= max(content.featureLevel, layoutLevel) else {
-            return .answer(.unavailable(.membersAreOlder))
-        }
+        if case .answer(let answer) = proposal(.system(publish)) { return .answer(answer) }
         let commands = ImportVenuePart.parts(venue.layout, of: content.venue).map {
             SystemCommand.importVenuePart($0)
         }
@@ -308,10 +261,9 @@ extension NodeCore {
             guard found.matches(payment) || isLateCharge, !found.isSecondCharge(of: payment) else {
                 return storeForOperators(notice)
             }
-            guard let observation = ObservePayment(payment: id, found: found) else {
+            guard let report = ObservePayment(payment: id, found: found) else {
                 return .answer(.outcome(.done))
             }
-            let report = observation.withReadableCause(at: members.featureLevel)
             // If money arrives after the hold of an exchange between events has ended, the old
             // seats must first be locked (pledged) again. If the buyer has released the hold, they
             // get the money back instead.
@@ -328,10 +280,8 @@ extension NodeCore {
             }
             let observation = ObserveRefund(
                 refund: refund, reference: reference, status: hasFailed ? .failed : .succeeded,
-                wait: notice.isDisputed ? .dispute : nil
-            ).readable(at: members.featureLevel)
-            let command = Command.shard(refund.shard, .observeRefund(observation))
-            let wouldChangeState = inventory.dryRun(command, at: .zero, by: .current) == nil
+                wait: notice.isDisputed ? .dispute : nil)
+            let wouldChangeState = dryRun(.shard(refund.shard, .observeRefund(observation))) == nil
             // A restored cluster has forgotten later refunds, so the one in the notice may have
             // paid only part of what is due. So it only acknowledges a notice of success, and
             // `pollProviderIfNeeded` asks the provider. That function skips refunds that are no
@@ -342,16 +292,13 @@ extension NodeCore {
             // If part of a refund failed, it is treated like a failure of the whole refund, because
             // a person has to look at it.
             guard hasFailed || due.amount == amount else { return storeForOperators(notice) }
-            // The notice would change the state under the newest rules, but not at the members'
-            // feature level. Store it, so that it isn't lost.
-            if wouldChangeState, dryRun(command) != nil { return storeForOperators(notice) }
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // A dispute that can't be recorded is stored rather than refused, because providers
             // disable an endpoint that doesn't accept their webhooks for a day.
-            guard members.featureLevel.hasDisputes, isOurs(id),
-                let payment = inventory.payment(id)
-            else { return storeForOperators(notice) }
+            guard isOurs(id), let payment = inventory.payment(id) else {
+                return storeForOperators(notice)
+            }
             let command = ObserveDispute(payment: id, dispute: Dispute(found, of: payment))
             // The event was forgotten, there are too many disputes, or this one is closed.
             if case .refused? = dryRun(.shard(id.shard, .observeDispute(command))) {
@@ -388,25 +335,6 @@ extension NodeCore {
             }
         }
         return unknown.isEmpty ? .success(seats) : .failure(UnknownSeats(positions: unknown))
-    }
-}
-
-// Feature levels, and requests from sellers.
-extension NodeCore {
-    /// The plan, if every member has this feature level. Otherwise the answer that members are
-    /// older.
-    func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .v5) -> Plan {
-        guard case .propose = plan, members.featureLevel < level else { return plan }
-        return .answer(.unavailable(.membersAreOlder))
-    }
-
-    private mutating func plan(_ change: GiveOrder) -> Plan {
-        var change = change
-        change.annotations = change.annotations?.readable(at: members.featureLevel)
-        // If the order goes to another user, drop annotations that older members can't read instead
-        // of rejecting the request.
-        if change.user != nil { change.annotations = readable(change.annotations) }
-        return proposal(.giveOrder(change), of: change.order, .order)
     }
 
     private mutating func planPartialCancellation(

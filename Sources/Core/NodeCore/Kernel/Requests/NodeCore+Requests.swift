@@ -249,6 +249,7 @@ extension NodeCore {
     /// from `clocks.log`, which only a leader has, and which a majority must have just confirmed.
     @inline(__always) var mayPropose: Bool {
         !proposals.isEmpty && clocks.mayStamp && space.ofCluster != .exhausted
+            && members.heldBackLevel == nil
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
     }
 
@@ -283,7 +284,7 @@ extension NodeCore {
         var batch = CommandBatch(
             stamp: stamp, level: members.featureLevel,
             commands: proposals.nextBatch(bytesMax: bytesMax))
-        if calls.hasCallsToLog, members.featureLevel.hasCallsInEntries {
+        if calls.hasCallsToLog {
             batch.calls = calls.callsToLog(for: proposals.nextWaiters(count: batch.commands.count))
         }
         return batch
