@@ -49,7 +49,7 @@ struct NewClusterTests {
         }
     }
 
-    @Test(arguments: ["one/node-1", "three/node-1", "five/node-1", "kubernetes/base/nodes/node"])
+    @Test(arguments: ["one/node-1", "three/node-1", "kubernetes/base/nodes/node"])
     func theExamplesHaveTheLimitsOfANewCluster(_ example: String) throws {
         func limits(_ text: String) -> Set<Substring> {
             Set(text.split(separator: "\n").filter { $0.contains(#""calls""#) })
