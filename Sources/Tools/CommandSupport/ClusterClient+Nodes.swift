@@ -117,8 +117,8 @@ package struct ReachedGroups {
 }
 
 extension ClusterClient {
-    /// Asks which groups the address leads to. Versions without groups answer 404, which counts as
-    /// one group. So does an address that doesn't answer, because the next call reports that.
+    /// Asks which groups the address leads to. An address that doesn't answer counts as one
+    /// group, because the next call reports that.
     package func groups(at url: String) -> ReachedGroups {
         let ask = { (query: String) in
             try? self.send(Call(method: .get, url: "\(url)/groups\(query)"), with: .none)

@@ -402,7 +402,7 @@ package final class ClusterClient {
             headers.add("Holdfast-Call", id)
         }
         if let id = HTTPHeaderValue(call.requestID) { headers.add("X-Request-Id", id) }
-        // A command must not report success if a node has ignored one of its options.
+        // Without this, a leader of 0.7.0 would ignore an invalid option, and report success.
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
         let request = HTTPRequest(
             call.method, url.target, host: url.authority, headers: headers, body: call.body)

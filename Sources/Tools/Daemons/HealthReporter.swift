@@ -105,28 +105,21 @@ final class HealthReporter: Sendable {
     }
 
     /// Posts the state to one node after another, until a node that is in touch with the others
-    /// accepts it. That node passes the report on. Nodes of earlier versions answer 404.
+    /// accepts it. That node passes the report on.
     private func send(_ state: State, oldestChange: WallTime? = nil, with client: ClusterClient) {
         let query = group.map { "?group=\($0)" } ?? ""
-        func post(to node: String, oldestChange: WallTime?) -> Int? {
-            let body = jsonBody {
-                $0.field("program", program.rawValue)
-                $0.field("name", name)
-                if case .failing(let incident) = state { $0.field("problem", incident) }
-                if let oldestChange { $0.field("oldest_change_at", oldestChange.text) }
-            }
-            let call = ClusterClient.Call(
-                method: .post, url: "\(node)/health/reports\(query)", body: body,
-                retryPolicy: .always)
-            return (try? client.send(call, with: .key))?.status
+        let body = jsonBody {
+            $0.field("program", program.rawValue)
+            $0.field("name", name)
+            if case .failing(let incident) = state { $0.field("problem", incident) }
+            if let oldestChange { $0.field("oldest_change_at", oldestChange.text) }
         }
         for _ in nodes {
             let node = client.nodes[0]
-            var status = post(to: node, oldestChange: oldestChange)
-            // A node of an earlier release refuses a field that it doesn't know.
-            if oldestChange != nil, status == 400 || status == 422 {
-                status = post(to: node, oldestChange: nil)
-            }
+            let call = ClusterClient.Call(
+                method: .post, url: "\(node)/health/reports\(query)", body: body,
+                retryPolicy: .always)
+            let status = (try? client.send(call, with: .key))?.status
             if status == 204, nodes.count == 1 || !client.isUnready(node, query: query) { return }
             client.switchToNextNode()
         }

@@ -180,8 +180,7 @@ package enum OrderCommand {
             object.field("amount", amount)
             if let payment { object.field("payment_id", payment) }
         }
-        let answer = try client.create(
-            order + "/refunds", body, key: arguments.value("--key"), isStrict: payment != nil)
+        let answer = try client.create(order + "/refunds", body, key: arguments.value("--key"))
         client.printOrder(answer, arguments)
     }
 }

@@ -15,12 +15,7 @@ extension OrganizerClient {
         func isNamed(_ order: OrderOverview) -> Bool {
             order.reference == typed || number != nil && order.number == number
         }
-        let matches =
-            if try canSearchAllEvents {
-                try listInAllGroups("/orders/search", [("q", typed)]).map(OrderOverview.init)
-            } else {
-                try searchEachEvent(typed).filter { isNamed($0) || $0.wasFound(byMoney: typed) }
-            }
+        let matches = try listInAllGroups("/orders/search", [("q", typed)]).map(OrderOverview.init)
         var found = matches.filter(isNamed)
         if found.isEmpty, orOfMoney { found = matches }
         // Prefer orders that weren't exchanged, because an order's replacement has its reference
@@ -33,34 +28,5 @@ extension OrganizerClient {
         let rows = found.map { [$0.id, $0.event, $0.status, $0.user] }
         writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], sparse: rows))
         throw CommandError("\(found.count) orders have \(wanted); name one by its id")
-    }
-
-    /// False until every group has completed its upgrade to 0.7.0.
-    private var canSearchAllEvents: Bool {
-        get throws(CommandError) {
-            let groups = groupsThatKnowKey
-            for group in groups.count > 1 ? groups.numbers.map({ "&group=\($0)" }) : [""]
-            where try !answers("/orders/search?q=-" + group) {
-                return false
-            }
-            return true
-        }
-    }
-
-    /// Also finds parts of names.
-    private func searchEachEvent(_ typed: String) throws(CommandError) -> [OrderOverview] {
-        var query = [("limit", "200"), ("listed", "any")]
-        do throws(CommandError) {
-            _ = try read("/events?limit=1&listed=any")
-        } catch {
-            // Drop `listed=any` for a seller's key, which may see only the listed events.
-            if error.problem == .forbidden { query.removeLast() }
-        }
-        var matches: [OrderOverview] = []
-        for event in try listInAllGroups("/events", query).compactMap({ EventOverview($0).id }) {
-            matches += try list(path("/events", event, "/orders"), [("q", typed)])
-                .map(OrderOverview.init)
-        }
-        return matches
     }
 }

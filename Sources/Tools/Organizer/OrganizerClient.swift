@@ -74,22 +74,13 @@ struct OrganizerClient {
         return answer.status == 200 ? answer.document : nil
     }
 
-    /// Whether the read works now. It may be too new for the node, or for other members.
-    func answers(_ path: String) throws(CommandError) -> Bool {
-        var call = call(.get, path)
-        call.handledStatuses = [404, 503]
-        return try client.answerOfAnyNode(to: call).status == 200
-    }
-
     /// Creates a resource, or finds the one that the same request created earlier.
     /// - Parameter key: an explicit idempotency key, to create a second resource from the same
     ///   request.
-    /// - Parameter isStrict: whether a node must refuse a field that it is too old for.
     func create(
-        _ path: String, _ body: [UInt8], key: String?, isStrict: Bool = false
+        _ path: String, _ body: [UInt8], key: String?
     ) throws(CommandError) -> ClusterClient.Answer {
         var call = call(.post, path, body)
-        if isStrict { call.headers.append(("Prefer", "handling=strict")) }
         // The idempotency key is derived from the body, so a command with an unknown outcome can
         // safely be run again.
         let digest = Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))

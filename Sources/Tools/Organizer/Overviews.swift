@@ -4,8 +4,8 @@ import Inventory
 import Primitives
 
 // The API's documents, decoded for the commands that list and show them. Decoding never fails,
-// because these commands print whatever a node of any version has sent. Commands that repair or
-// import orders use the types in OrderState.swift instead.
+// because these commands print whatever a node has sent. Commands that repair or import orders use
+// the types in OrderState.swift instead.
 
 /// A time as a document has it. The API writes RFC 3339 in UTC, whose texts sort like the times.
 /// A shop's own records may use another format, so the text is compared and printed as it is.
@@ -104,7 +104,6 @@ struct OrderOverview {
     let openRefunds: [OpenRefund]
     /// The order that this one has reissued, and the last one that has taken its seats.
     let formerIssue, movedTo: String?
-    private let phone: String?
     let currency: Currency
     let confirmedAt: RecordedTime?
     let holder: Holder
@@ -135,7 +134,6 @@ struct OrderOverview {
             $0["reissued"] == nil ? nil : $0["order_id"]?.text
         }
         movedTo = order["moved_to"]?.text
-        phone = order["metadata"]?["phone"]?.text
         seats = order.seatIDs
         currency = order.currency
         holder = Holder(order)
@@ -150,20 +148,6 @@ struct OrderOverview {
         isExchange = order["exchange"] != nil
         wasExchanged = order.wasExchanged
         hasLostDispute = order["dispute_lost"] != nil
-    }
-
-    /// Whether a search has found this order because a payment or a payout has the text as its
-    /// reference. No document lists all failed payouts, so this rules out the other reasons. For
-    /// example, "100" also finds the order whose own reference is "1001".
-    func wasFound(byMoney text: String) -> Bool {
-        if payments.contains(where: { $0.reference == text }) { return true }
-        func plain(_ text: String) -> String {
-            text.lowercased().filter { $0.isLetter || $0.isNumber }
-        }
-        let wanted = plain(text)
-        let details = [reference, holder.name, holder.email, phone].compactMap(\.self)
-        return !wanted.isEmpty && user != text && !seats.map(plain).contains(wanted)
-            && !details.contains { plain($0).contains(wanted) }
     }
 
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }

@@ -48,7 +48,7 @@ package struct VenueCommand {
                 "check",
                 "show the sections that a file would create, and every line that can't be read",
                 description: "It changes nothing, and exits with 1 if there are errors.",
-                parameters: Self.reading + [.json, .url.ignored, .organizerKey.ignored],
+                parameters: Self.reading + [.json],
                 examples: [
                     "holdfast venue check hall.csv",
                     "holdfast venue check hall.csv --column Level=section --column 4=ignore",
@@ -125,16 +125,11 @@ package struct VenueCommand {
                 isNew ? saved : "It already has a drawing. To replace that, run: \(retry)\n")
         } catch {
             let advice = "The venue exists, and can sell seats. To add its drawing, run: \(retry)"
-            guard error.problem == .notFound else {
-                throw CommandError("\(error)\n\(advice)")
-            }
-            writeToStandardError("note: \(tooOld)\n\(advice)\n")
+            throw CommandError("\(error)\n\(advice)")
         }
     }
 
     private let saved = "The drawing was saved.\n"
-    /// The only reason for a 404 when the venue exists.
-    private let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
 
     private func draw(_ arguments: ParsedArguments) throws {
         let id = arguments.positionals[0]
@@ -142,14 +137,10 @@ package struct VenueCommand {
         let file = try SeatFile(arguments, drawingError: drawingError)
         writeToStandardError(file.notes)
         let drawing = try file.drawing(for: client.read(path("/venues", id)).bytes)
-        do throws(CommandError) {
-            let answer = try client.sendWrite(.put, path("/venues", id, "/drawing"), drawing)
-            switch arguments.form {
-            case .json: writeToStandardOutput(json: answer.bytes)
-            case .text: writeToStandardOutput(saved)
-            }
-        } catch {
-            throw error.problem == .notFound ? CommandError(tooOld) : error
+        let answer = try client.sendWrite(.put, path("/venues", id, "/drawing"), drawing)
+        switch arguments.form {
+        case .json: writeToStandardOutput(json: answer.bytes)
+        case .text: writeToStandardOutput(saved)
         }
     }
 

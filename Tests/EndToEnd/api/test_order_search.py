@@ -5,10 +5,6 @@ from urllib.parse import quote
 import pytest
 from box_office import Sale
 from cash_sales import HALL
-from cluster import Cluster
-from commands import PROGRAMS, attempt
-from holdfast import Client, HoldfastError
-from node_configs import found_at_level_11
 
 
 @pytest.fixture(scope="module")
@@ -81,15 +77,3 @@ def test_totals_and_filters_follow_a_sale(cluster):
     assert ids(cluster, f"/ledger/owed?event_id={event}") == [first]
     tickets = cluster.ask("GET", f"{path}/admissions/list?order_id={third}")["data"]
     assert [ticket["seat_id"] for ticket in tickets] == ["S-A-3"]
-
-
-@pytest.mark.slow
-def test_commands_search_event_by_event_until_the_upgrade_is_complete(tmp_path):
-    with Cluster(tmp_path / "cluster", 1) as cluster:
-        found_at_level_11(cluster)
-        order = book(cluster, cluster.make_event("Show", HALL, {"S": 1000}), 1)
-        with pytest.raises(HoldfastError, match="not_ready"):
-            Client(cluster.nodes, cluster.key, timeout=2).call("GET", "/orders/search?q=desk")
-        shown = attempt(PROGRAMS / "holdfast", "order", "show", order["number"], "--url",
-                        cluster.url, "--key-file", cluster.folder / "admin-key")
-        assert order["order_id"] in shown.stdout

@@ -19,7 +19,7 @@ from cash_sales import HALL, buy
 from cluster import Cluster, wait_until
 from commands import HOLDFAST, make_certificate, released_program, run, running
 from problems import await_problems, health
-from wire import Request, Server, answer, forward
+from wire import Request, Server, answer
 
 Change = dict[str, Any]
 
@@ -278,35 +278,3 @@ def test_a_released_sender_and_a_standby_continue_each_others_cursor(site: Site)
         site.await_orders(*orders)
         assert site.end("a", signal.SIGTERM) == 0
     assert site.orders()[-4:] == orders
-
-
-@pytest.mark.slow
-def test_standbys_all_send_until_a_node_takes_their_reports(tmp_path: Path) -> None:
-    def serve_as_old_node(request: Request, connection: Any) -> None:
-        """Until `is_upgraded`, this refuses a standby's report, as 0.4.0 does."""
-        is_refused = request.path == "/health/reports" and not is_upgraded.is_set()
-        connection.sendall(answer(400, {}) if is_refused else forward(request, cluster.nodes[1]))
-
-    is_upgraded = threading.Event()
-    with contextlib.ExitStack() as stack:
-        environment = {"HOLDFAST_BINARY": released_program()}
-        cluster = stack.enter_context(Cluster(tmp_path / "cluster", environment=environment))
-        site = Site(stack, tmp_path, cluster)
-        site.judge = lambda _: 500
-        site.start("a")
-        await_problems(cluster, "webhooks_failing")
-        site.end("a")
-        site.judge = lambda _: 200
-        site.nodes = [stack.enter_context(Server(serve_as_old_node)).url]
-        site.start("ab", "--standby")
-        wait_until(lambda: all("taking over" in site.log(name) for name in "ab"), "both")
-        assert "too old for --standby" in site.log("a")
-        site.await_orders(buy(cluster))
-        cluster.environment["HOLDFAST_BINARY"] = str(HOLDFAST)
-        cluster.do("stop", "2")
-        cluster.do("start", "2")
-        is_upgraded.set()
-        site.await_sender()
-        site.await_orders(buy(cluster))
-        # The released nodes get the standbys' reports from the new one.
-        await_problems(cluster)

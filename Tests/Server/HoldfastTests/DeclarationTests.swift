@@ -56,10 +56,6 @@ struct DeclarationTests {
             ("holdfast event e show", "show"), ("holdfast event show list", "show"),
             ("holdfast event --search add list", "list"),
             ("holdfast certificate e", "certificate"),
-            // These options have no effect here, but released versions accept them.
-            ("holdfast venue check f --url u --key-file k", "check"),
-            ("holdfast draw check u e --url u", "check"),
-            ("holdfast cluster remove 1 --json", "remove"),
         ])
     func theVerbIsFoundAnywhere(_ line: String, _ verb: String) throws {
         #expect(try parse(line).command.name == verb)

@@ -25,19 +25,15 @@ struct OrganizerCommandTests {
         #expect(keys[0] == keys[1] && keys[0] != keys[2] && keys[3] == "again")
     }
 
-    @Test(arguments: [true, false])
-    func aDrawingFollowsItsVenueButReplacesOnlyOnRequest(isTooOld: Bool) throws {
+    @Test func aDrawingFollowsItsVenueButReplacesOnlyOnRequest() throws {
         let venue =
             #""venue_id":"ven_1","sections":[{"id":"S","name":"S","#
             + #""rows":[{"id":"A","seats":["1"]}]}]"#
         let drawing = #"{"size":[9,9],"seats":{"S":{"A":[[1,2]]}},"shapes":[]}"#
-        let shell = try Shell { request in
-            isTooOld && request.path.hasSuffix("/drawing")
-                ? .json(.notFound, #"{"code":"not_found"}"#) : .json(.ok, "{\(venue)}")
-        }
+        let shell = try Shell { _ in .json(.ok, "{\(venue)}") }
         let file = try shell.directory.write("hall.json", #"{\#(venue),"drawing":\#(drawing)}"#)
         #expect(try shell.type("venue", "add", file) == 0)
-        #expect(try shell.type("venue", "draw", "ven_1", file) == (isTooOld ? 1 : 0))
+        #expect(try shell.type("venue", "draw", "ven_1", file) == 0)
         let put = "PUT /venues/ven_1/drawing \(drawing)"
         #expect(!shell.requests[0].contains("drawing"))
         #expect(shell.requests[1...] == [put, "GET /venues/ven_1", put])
@@ -141,10 +137,9 @@ struct OrganizerCommandTests {
         #expect(shell.requests[3].hasPrefix(#"PATCH /events/e {"cancel_at":""#))
     }
 
-    @Test(arguments: [("on_sale", ["--in", "10"]), ("cancelled", ["--undo"])])
-    func cancelAtThatAnOlderLeaderIgnoresIsAFailure(status: String, options: [String]) throws {
-        let shell = try Shell { _ in .json(.ok, #"{"status":"\#(status)"}"#) }
-        #expect(try shell.type(["event", "cancel", "e"] + options) == 1)
+    @Test func undoingACancellationThatHasHappenedIsAFailure() throws {
+        let shell = try Shell { _ in .json(.ok, #"{"status":"cancelled"}"#) }
+        #expect(try shell.type("event", "cancel", "e", "--undo") == 1)
     }
 
     @Test func orderGiveTransfersTheOrder() throws {

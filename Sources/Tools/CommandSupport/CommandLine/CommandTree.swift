@@ -100,8 +100,8 @@ package struct CommandTree {
         return ExitCode.usage
     }
 
-    /// Prints the help of a command or a topic. An unknown name isn't an error, because earlier
-    /// versions ignore the arguments after `help`.
+    /// Prints the help of a command or a topic. For an unknown name, it prints the nearest help
+    /// and a hint.
     private func printHelp(of words: [String]) {
         if let topic = topics.first(where: { $0.name == words.first }) {
             return writeToStandardOutput(

@@ -33,10 +33,10 @@ extension Subcommand {
 
     fileprivate func completions(of word: String, after typed: [String]) -> [String] {
         // In front of a verb, only the options that all verbs have are sure to be accepted.
-        let shared = verbs.first?.visibleOptions.filter { option in
+        let shared = verbs.first?.options.filter { option in
             verbs.allSatisfy { $0.parameters.contains { $0.name == option.name } }
         }
-        let options = action == nil ? shared ?? [] : visibleOptions
+        let options = action == nil ? shared ?? [] : self.options
         let valued = (options + parameters + verbs.flatMap(\.parameters)).filter {
             $0.placeholder != nil
         }

@@ -5,7 +5,7 @@ extension Subcommand {
     /// - Parameter title: the words that lead to this command, such as `holdfast event add`.
     package func help(_ title: String) -> String {
         let required = parameters.filter(\.isRequired).map(\.label)
-        let rest = visibleOptions.count > required.count ? ["[OPTIONS]"] : []
+        let rest = options.count > required.count ? ["[OPTIONS]"] : []
         let own =
             forms.isEmpty
             ? [(positionals.map(\.label) + required + rest).joined(separator: " ")] : forms
@@ -17,7 +17,7 @@ extension Subcommand {
             "\(title): \(summary)", usages.map { "\(title) \($0)" },
             HelpText.paragraphs(description), HelpText.list("COMMANDS", list),
             HelpText.list("ARGUMENTS", positionals.filter { !$0.help.isEmpty }.map(\.helpEntry)),
-            HelpText.list("OPTIONS", visibleOptions.map(\.helpEntry)),
+            HelpText.list("OPTIONS", options.map(\.helpEntry)),
             HelpText.examples(examples + verbs.prefix(3).compactMap(\.examples.first)),
             verbs.isEmpty ? "" : "For a command's options, use `\(title) COMMAND --help`.\n")
     }

@@ -17,7 +17,6 @@ package struct Parameter: Sendable {
     package private(set) var kind: Kind
     private(set) var isRequired = false
     private(set) var isRepeatable = false
-    private(set) var isHidden = false
     private(set) var variable: ClusterVariable?
 
     /// The parameter as it is typed, such as `--name NAME`.
@@ -46,14 +45,6 @@ package struct Parameter: Sendable {
 
     package var required: Parameter { with { $0.isRequired = true } }
     package var repeatable: Parameter { with { $0.isRepeatable = true } }
-    /// Marks an option that has no effect and is hidden. It is accepted because an earlier version
-    /// accepts it.
-    package var ignored: Parameter {
-        with {
-            $0.isHidden = true
-            $0.variable = nil
-        }
-    }
     package var file: Parameter { with { $0.kind = .file } }
 
     /// The values that the help lists and a shell offers. The command itself checks the value.

@@ -60,7 +60,7 @@ package struct Subcommand {
     }
 
     var positionals: [Parameter] { parameters.filter { $0.name == nil } }
-    var visibleOptions: [Parameter] { parameters.filter { $0.name != nil && !$0.isHidden } }
+    var options: [Parameter] { parameters.filter { $0.name != nil } }
 
     package var syntax: CommandSyntax {
         func names(_ isWanted: (Parameter) -> Bool) -> Set<String> {
@@ -146,7 +146,7 @@ package struct Subcommand {
         var given: Set<String> = []
         while let option = try reader.next() {
             guard options.contains(option) else {
-                let known = visibleOptions.compactMap(\.name) + ["--help"]
+                let known = parameters.compactMap(\.name) + ["--help"]
                 throw UsageError(
                     "\(reader.unknownOption)\(suggestion(for: option, among: known) ?? "")")
             }

@@ -27,8 +27,7 @@ final class LogNodes {
     /// How long a node may be silent. It grows on a slow network.
     private var silenceTimeout = silenceTimeoutMin
 
-    /// The clock of the node that answered last. Nil for nodes of earlier versions, which don't
-    /// send it.
+    /// The clock of the node that answered last. Nil before the first answer.
     private(set) var clock: WallTime?
 
     private static let silenceTimeoutMin = Milliseconds(300)
@@ -122,8 +121,6 @@ final class LogNodes {
                     .flatMap { WallTime(encoded: $0) }
                 return bytes.count <= Self.pageBytesMax ? .more : .enough
             }
-        } catch  where error.problem == .notFound {
-            throw CommandError("\(node.url) runs a version that can't be followed; upgrade it")
         } catch  where error.problem == .revisionMismatch {
             throw Self.divergence(of: node.url)
         }

@@ -3,9 +3,9 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// The API's JSON documents, decoded as far as the mail daemon needs them. The nodes may be older or
-// newer than this program, so a missing member becomes nil, false, 0 or an empty list. The API
-// leaves out a flag that is false, so the flags here test whether a member exists.
+// The API's JSON documents, decoded as far as the mail daemon needs them. A missing member becomes nil,
+// false, 0 or an empty list. The API leaves out a flag that is false, so the flags here test
+// whether a member exists.
 
 /// An order. Its `refunds` and `removals` are there only if it was read with `expand=history`.
 struct APIOrder {
@@ -55,8 +55,6 @@ struct APIOrder {
     /// The last order that has taken seats of this one.
     let movedTo: String?
     let hasMoved, wasExchanged, hasLostDispute: Bool
-    /// Whether the document has the order's refunds. Nodes of earlier versions leave them out.
-    let hasHistory: Bool
     let refunds: [Refund]
     let removals: [Removal]
     /// Whether the guest is yet to pay at a till.
@@ -98,7 +96,6 @@ struct APIOrder {
         hasMoved = order["moved_to"] != nil
         wasExchanged = order.wasExchanged
         hasLostDispute = order["dispute_lost"] != nil
-        hasHistory = order["refunds"] != nil
         refunds = order.list("refunds").map(Refund.init)
         removals = order.list("removals").map {
             Removal(at: $0.time("at"), seats: $0.seatIDs, movedTo: $0["moved_to"]?.text)

@@ -8,13 +8,6 @@ import SystemIO
 /// its state and its cursor to a node, and reads the others' reports from the *board*, which is the
 /// list `webhook_senders` in `GET /health`.
 final class StandbyBoard {
-    private enum Answer {
-        case reports([StandbyReport])
-        /// From a node of an earlier release.
-        case unsupported
-        case unavailable
-    }
-
     private let reader: ChangeReader
     private var lastWarning: String?
 
@@ -25,26 +18,18 @@ final class StandbyBoard {
 
     /// Posts this standby's report, and returns the board. Nil if no node shows the board.
     func exchange(_ own: StandbyReport) throws -> Dispatcher.BoardView? {
-        var isUnsupported = false
         for _ in reader.nodes {
             let askedAt = SystemClock.monotonicNow()
-            switch try ask(client.nodes[0], posting: own) {
-            case .reports(let reports):
+            if let reports = try ask(client.nodes[0], posting: own) {
                 warn(nil)
                 let cursors = try ChangeCursor(own).candidates(in: reports, for: own.receiver)
                     .filter { try canContinue(from: $0) }
                 return Dispatcher.BoardView(reports: reports, cursors: cursors, askedAt: askedAt)
-            case .unsupported: isUnsupported = true
-            case .unavailable: break
             }
             client.switchToNextNode()
         }
-        guard isUnsupported else {
-            warn("no node shows the other standbys")
-            return nil
-        }
-        warn("the nodes are too old for --standby, so every standby sends. Upgrade them")
-        return Dispatcher.BoardView(reports: [], cursors: [], askedAt: SystemClock.monotonicNow())
+        warn("no node shows the other standbys")
+        return nil
     }
 
     private func warn(_ warning: String?) {
@@ -59,29 +44,25 @@ final class StandbyBoard {
         return page.map { cursor.sharesHistory(with: .after($0.next)) } ?? false
     }
 
-    private func ask(_ node: String, posting own: StandbyReport) throws -> Answer {
+    /// Nil if this node doesn't show the board.
+    private func ask(_ node: String, posting own: StandbyReport) throws -> [StandbyReport]? {
         let post = ClusterClient.Call(
             method: .post, url: "\(node)/health/reports\(query)", body: own.body,
             retryPolicy: .always)
         switch (try? client.send(post, with: .key))?.status {
         case 204?: break
-        case 400?, 404?, 422?: return .unsupported
         case 401?, 403?:
             // This node may have been removed, and lack the key. Read the feed, which throws if the
             // cluster's members refuse the key too.
             _ = try reader.page(after: .latest)
-            return .unavailable
-        default: return .unavailable
+            return nil
+        default: return nil
         }
         // Skip a node that is cut off from its peers, because it doesn't hear of other standbys.
-        guard reader.nodes.count == 1 || !client.isUnready(node, query: query) else {
-            return .unavailable
-        }
+        guard reader.nodes.count == 1 || !client.isUnready(node, query: query) else { return nil }
         let get = ClusterClient.Call(
             method: .get, url: "\(node)/health\(query)", bodyBytesMax: 16 << 20)
-        guard let health = (try? client.send(get, with: .key))?.document.flatMap(APIHealth.init)
-        else { return .unavailable }
-        return .reports(health.standbys)
+        return (try? client.send(get, with: .key))?.document.flatMap(APIHealth.init)?.standbys
     }
 }
 

@@ -63,7 +63,6 @@ package enum DrawCommand {
         [
             .positionalURL("the address of the shop, or of any node"),
             .positional("EVENT"),
-            .url.ignored,
             .option(
                 "--value HEX",
                 "the randomness of the beacon's round, which you got from drand yourself"),

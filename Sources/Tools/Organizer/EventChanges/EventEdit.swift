@@ -169,16 +169,11 @@ enum EventCancellation {
         let body = jsonBody([.init("cancel_at", time.map { .string($0) } ?? .null)])
         let answer = try OrganizerClient(arguments).sendWrite(.patch, path("/events", id), body)
         let event = EventOverview(answer.document)
-        let (isCancelled, isScheduled) = (event.status == .cancelled, event.cancelAt != nil)
-        // Check the result, because a leader of an older version ignores `cancel_at` and answers
-        // 200.
-        if time == nil, isCancelled { throw CommandError("The event is permanently cancelled.") }
-        if time != nil, !isScheduled, !isCancelled {
-            throw CommandError(
-                "Some nodes run a version that can't schedule a cancellation. Nothing was done.")
+        if time == nil, event.status == .cancelled {
+            throw CommandError("The event is permanently cancelled.")
         }
         EventCommand.printEvent(answer, arguments)
-        guard isScheduled, arguments.form == .text else { return }
+        guard event.cancelAt != nil, arguments.form == .text else { return }
         writeToStandardError("To take this back in time: holdfast event cancel \(id) --undo\n")
     }
 }

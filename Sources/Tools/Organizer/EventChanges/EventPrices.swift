@@ -90,7 +90,7 @@ struct EventPrices {
         return prices
     }
 
-    /// Sends the fields. It leaves the categories out if some nodes are too old for them.
+    /// Sends the fields. If they are too large for one request, the error says what to do.
     static func send<Answer>(
         _ fields: [JSONValue.Member], by send: ([UInt8]) throws -> Answer
     ) throws -> Answer {
@@ -101,9 +101,6 @@ struct EventPrices {
             throw CommandError(
                 "The prices need \(prices.value.members.count) keys, which are too many for one "
                     + "request. Give more neighbouring seats the same price. Nothing was done.")
-        } catch let error as CommandError where error.reason.contains("price_categories") {
-            writeToStandardError("warning: the prices get no names until all nodes are upgraded\n")
-            return try send(jsonBody(fields.filter { $0.key != "price_categories" }))
         }
     }
 }

@@ -72,7 +72,7 @@ package enum ClusterCommand {
             "no progress. The default is 30")
         return Subcommand(
             name, summary, description: name == "transfer" ? "" : description,
-            parameters: parameters + [wait, .url, .operatorKey, .json.ignored], examples: [example]
+            parameters: parameters + [wait, .url, .operatorKey], examples: [example]
         ) { arguments in
             let folder = arguments.value("--dir").map(SiteFolder.init)
             let retry = try StartupRetry(arguments, seconds: 30)

@@ -98,7 +98,7 @@ struct MemberChanges {
         _ node: Newcomer, to cluster: ClusterStatus, replacing replaced: String?
     ) throws(CommandError) {
         guard let introduction = node.status.introduction else {
-            throw CommandError("the node at \(node.url) runs an older version; upgrade it first")
+            throw CommandError("the node at \(node.url) doesn't report its addresses")
         }
         let body = jsonBody { object in
             object.field("node_id", node.id)

@@ -243,7 +243,7 @@ package struct NewCluster {
             """
     }
 
-    /// Left out for a single group, so that versions without groups read the file too.
+    /// A single group needs no settings.
     private var groupSettings: String {
         groupCount == 1 ? "" : "    \"group\": \(group),\n    \"groups\": \(groupCount),\n"
     }

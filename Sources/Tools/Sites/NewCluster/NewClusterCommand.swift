@@ -15,8 +15,7 @@ package enum NewClusterCommand {
 
         HOST is the address or name at which the other nodes reach this one. Each node also uses
         PORT + 1000, for the other nodes. Three nodes survive the loss of one, five the loss of two.
-        Earlier versions can't read these files. For a further node of a running cluster, use
-        `holdfast new-node`.
+        For a further node of a running cluster, use `holdfast new-node`.
 
         With --shop, it writes everything for a public shop on one machine: a node that sells to
         anybody, payments, mail, the backup, and an nginx site with the pages. `holdfast-install`

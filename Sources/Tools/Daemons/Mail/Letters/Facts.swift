@@ -36,8 +36,8 @@ struct Facts {
         var isFormer = false
     }
 
-    /// The person whom the refund is owed to, as the nodes name them. Older nodes name nobody, and
-    /// the order's holder is used instead.
+    /// The person whom the refund is owed to. That is the order's holder, unless the nodes name a
+    /// former one.
     func payee(of refund: Refund, in order: Booking) -> Payee {
         if let holder = refund.formerHolder {
             return Payee(holder: holder, order: order, isFormer: true)

@@ -29,11 +29,6 @@ struct LetterWriter {
         // offer.
         guard let order = facts[job.subject] else { return offer() }
         let isPurchase = job.kind == .tickets && order.document.exchange == nil
-        // Most letters need the order's refunds, which nodes of earlier versions don't send.
-        guard order.document.hasHistory || isPurchase || job.kind == .copy || job.isAboutShowChange
-        else {
-            throw TooEarly(awaited: "the upgrade of the nodes")
-        }
         return switch job.kind {
         case .offer: nil
         case .tickets: try isPurchase ? unlessAlreadySent(tickets(order)) : exchange(order)

@@ -76,7 +76,7 @@ struct BookReader {
     mutating func record(_ error: any Error, of event: String) throws {
         guard client.isReachable else { throw error }
         if (error as? CommandError)?.problem == .eventArchived, var sale = books.sales[event] {
-            // Version 0.6.0 archives events even during a repair.
+            // A cluster without the repair's lock may archive an event at any time.
             sale.isArchived = true
             books.update([sale])
         } else {

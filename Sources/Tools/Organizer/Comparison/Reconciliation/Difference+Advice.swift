@@ -111,7 +111,7 @@ extension Reconciliation.Difference {
     /// covered part is a refund of its own.
     private func refunds(of amount: Int64) -> [String] {
         let covered = min(amount, only?.lostAmount ?? 0)
-        // Older nodes refuse the option, so it is left out where there is no choice.
+        // The option is needed only where there is a choice.
         let source = payments.contains(where: \.hasSiblings) ? " --payment \(payment)" : ""
         // Without its own key, a second refund of the same amount would count as a repetition.
         let key = "\(payment)-\(payments.sum(\.net))-\(charge?.net ?? 0)"
