@@ -454,7 +454,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'holdfast_refunds_due{job="holdfast-ill"}', values: 1x15}
+      - {series: 'holdfast_refunds_due_by_hand{job="holdfast-ill"}', values: 0x15}
       - {series: 'holdfast_refunds_due{job="holdfast-well"}', values: 1x8 0x6}
+      - {series: 'holdfast_refunds_due_by_hand{job="holdfast-well"}', values: 0x15}
       - {series: 'holdfast_refunds_due{job="holdfast-cash"}', values: 1x15}
       - {series: 'holdfast_refunds_due_by_hand{job="holdfast-cash"}', values: 1x15}
     promql_expr_test:

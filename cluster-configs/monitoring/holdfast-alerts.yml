@@ -351,10 +351,10 @@ groups:
             complete.
           runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastRefundsDue
-        # Older nodes lack the second metric. It lags by up to a few seconds, so while a shop's own
-        # refunds pile up, the difference alone is always positive.
+        # The second metric lags by up to a few seconds, so while a shop's own refunds pile up,
+        # the difference alone is always positive.
         expr: |
-          (holdfast_refunds_due - holdfast_refunds_due_by_hand or holdfast_refunds_due) > 0
+          holdfast_refunds_due - holdfast_refunds_due_by_hand > 0
           unless holdfast_refunds_due offset 10s <= holdfast_refunds_due_by_hand
         for: 10m
         labels: {severity: ticket}

@@ -37,13 +37,13 @@ def new_cluster(folder, *options):
     return output, dict(re.findall(r'  (\S+): "(.*)"', (folder / "kubernetes.yaml").read_text()))
 
 
-def prepare(folder, manifests, values, programs=PROGRAMS):
+def prepare(folder, manifests, values):
     """Runs a pod's script, and then `holdfast check` on the node.json that it writes."""
     [node] = [one for one in manifests.split("\n---\n") if "\nkind: StatefulSet" in one]
     environment = values | dict(re.findall(r'name: ([A-Z_]+)\n +value: "?(\w+)', node))
     environment |= {"POD_NAME": "holdfast-1", "MEMORY": str(2**30)}
     environment["CLUSTER_SECRET"] = values["cluster-secret"]
-    environment["PATH"] = f"{programs}:{os.environ['PATH']}"
+    environment["PATH"] = f"{PROGRAMS}:{os.environ['PATH']}"
     for secret in ("cluster-secret", "webhook-secret"):
         (folder / secret).touch(0o600)
         (folder / secret).write_text(values[secret])
@@ -106,16 +106,6 @@ def test_overlay_decides_if_the_file_names_no_provider(overlay, kind, tmp_path):
     # Now it is a file of version 0.3.
     del values["SELLER_KEY_SHA256"]
     assert f'"kind": "{kind}"' in configuration(tmp_path, render(overlay, tmp_path), values)
-
-
-def test_pod_of_version_0_3_gets_no_limit_that_it_would_refuse(tmp_path):
-    (tmp_path / "old").mkdir()
-    (tmp_path / "old/holdfast").touch(0o700)
-    (tmp_path / "old/holdfast").write_text("#!/bin/sh\necho holdfast 0.3.0\n")
-    _, values = new_cluster(tmp_path / "tickets", "--payments", "stripe")
-    text = configuration(tmp_path, render("production", tmp_path), values, tmp_path / "old")
-    assert '"calls": "back_office"' in text and '"calls": "orders"' not in text
-    assert '"calls": "resends"' not in text
 
 
 def test_second_group_has_the_keys_and_the_provider_of_the_first(tmp_path):

@@ -23,7 +23,6 @@ done
 [ "$NODE_ID" -le "$FIRST_MEMBERS" ] || MEMBERS=$MEMBERS$(member "$NODE_ID")
 # The setting takes no more than 6 GiB.
 ENDED_HOLDS_BYTES_MAX=$((MEMORY / 4 < 6442450944 ? MEMORY / 4 : 6442450944))
-# Left out for a single group, so that versions without groups start too.
 GROUP_SETTINGS=${GROUP_COUNT:+" \"group\": ${GROUP_NUMBER:-0}, \"groups\": $GROUP_COUNT,"}
 PROGRAM_KEYS=''
 for program in backup:operator mail:seller webhooks:seller; do
@@ -33,12 +32,9 @@ for program in backup:operator mail:seller webhooks:seller; do
 done
 PROGRAM_SETTINGS=${HAS_MAIL:+' "sends_mail": true,'}
 watched=${HAS_BACKUP:+'"backup",'}${HAS_MAIL:+'"mail",'}${HAS_WEBHOOKS:+'"webhooks",'}
-# Versions before 0.4 don't start with this word.
-holdfast version | grep -q '^holdfast 0\.[0-3]\.' || watched=$watched${HAS_OFFSITE:+'"offsite",'}
-# Versions before 0.3 don't start with this setting.
-holdfast version | grep -q '^holdfast 0\.[0-2]\.' ||
-    PROGRAM_SETTINGS=$PROGRAM_SETTINGS${watched:+" \"watch\": [$watched],"}
-# Versions before 0.4 wrote no seller's key.
+watched=$watched${HAS_OFFSITE:+'"offsite",'}
+PROGRAM_SETTINGS=$PROGRAM_SETTINGS${watched:+" \"watch\": [$watched],"}
+# The `kubernetes.yaml` of a site from before 0.4 has no seller's key.
 SELLER_KEY=${SELLER_KEY_SHA256:+$(printf '{ "name": "seller", "sha256": "%s", "role": "seller" },' \
     "$SELLER_KEY_SHA256")}
 
@@ -68,9 +64,6 @@ awk '
     }' "$template" >"$config"
 [ "$program_kind" != own ] ||
     sed -i '/"payment_provider"/,/}/ { /^ *"url"/d; /^ *"webhook_secret_file"/d; }' "$config"
-# Versions before 0.4 don't start with these limits.
-! holdfast version | grep -q '^holdfast 0\.[0-3]\.' ||
-    sed -i '/"calls": "orders"/d; /"calls": "resends"/d' "$config"
 
 # The restore Job runs its own command with this configuration.
 shift 2

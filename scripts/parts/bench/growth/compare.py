@@ -50,7 +50,6 @@ class Comparison:
         self.sellers, self.has_clock, self.table = sellers, has_clock, Table()
         self.nodes = [seller.node for seller in sellers]
         self.routes = Routes(self.nodes[0].ask("GET /openapi.json"))
-        self.has_search = "GET /orders/search" in self.routes.parameters
 
     def run(self) -> int:
         """Returns the number of marks."""
@@ -69,7 +68,7 @@ class Comparison:
         self.await_gauge("archived orders", "orders_shelved", lambda one: one.orders // 2)
         self.await_gauge("refunds owed", "refunds_due", lambda one: one.owed)
         # The first search completes the index, which an idle node would otherwise be filling.
-        for node in self.nodes if self.has_search else []:
+        for node in self.nodes:
             node.send("GET /orders/search?q=nobody")
 
     def await_gauge(self, title: str, gauge: str, planned: Callable[[Seller], int]) -> None:
@@ -117,7 +116,7 @@ class Comparison:
     def tasks(self) -> None:
         for title, task in TASKS.items():
             with self.table.attempt(title):
-                counts = [Visit(one, self.has_search).count(task) for one in self.sellers]
+                counts = [Visit(one).count(task) for one in self.sellers]
                 self.table.row(title, [describe(one) for one in counts], marks.of_task(*counts))
 
     def requests(self) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 from marks import Traffic
 from seller import Seller, commit
 
-# Version 0.6.0 would need thousands for some tasks.
+# Ends a task that reads all of a stadium's orders, which would take thousands.
 REQUESTS_CAP = 200
 
 
@@ -17,10 +17,10 @@ class TooManyRequests(Exception):
 
 
 class Visit:
-    """Counts the traffic of one task. Without the search, it works as the page of 0.6.0 does."""
+    """Counts the traffic of one task."""
 
-    def __init__(self, seller: Seller, has_search: bool) -> None:
-        self.seller, self.has_search, self.traffic = seller, has_search, Traffic()
+    def __init__(self, seller: Seller) -> None:
+        self.seller, self.traffic = seller, Traffic()
         self.show, self.order = f"/events/{seller.stadium}", seller.new_order()
 
     def count(self, task: Callable[["Visit"], None]) -> Traffic:
@@ -54,26 +54,20 @@ class Visit:
     def see_sales(self) -> None:
         self.open_map()
         self.ask("GET /changes?after=latest")
-        if self.has_search:
-            self.ask(f"GET {self.show}/totals?latest=10")
-        else:
-            self.read_all(f"{self.show}/orders")
+        self.ask(f"GET {self.show}/totals?latest=10")
         self.read_all(f"/ledger/owed?event_id={self.seller.stadium}")
 
-    def find(self, order: Any, events: Callable[[], list[Any]]) -> None:
-        paths = ["/orders/search"]
-        if not self.has_search:
-            paths = [f"/events/{event['event_id']}/orders" for event in events()]
-        found = [row for path in paths for row in self.read_all(f"{path}?q={email_of(order)}")]
+    def find(self, order: Any) -> None:
+        found = self.read_all(f"/orders/search?q={email_of(order)}")
         if [row["order_id"] for row in found] != [order["order_id"]]:
             raise LookupError(f"the search has found {len(found)} orders instead of the guest's")
         self.ask(f"GET /events/{order['event_id']}")
 
     def find_order(self) -> None:
-        self.find(self.seller.order, lambda: [self.seller.order])
+        self.find(self.seller.order)
 
     def find_archived_order(self) -> None:
-        self.find(self.seller.archived_order, lambda: self.read_all("/events?limit=200"))
+        self.find(self.seller.archived_order)
 
     def open_order(self) -> None:
         self.open_show()
@@ -83,7 +77,7 @@ class Visit:
         wanted = order["order_id"]
         self.ask(f"GET /orders/{wanted}?expand=history")
         self.read_all(f"{self.show}/admissions/list?order_id={wanted}")
-        self.read_all(f"{self.show}/payments?{'order_id' if self.has_search else 'q'}={wanted}")
+        self.read_all(f"{self.show}/payments?order_id={wanted}")
 
     def refund(self) -> None:
         self.open_order()
