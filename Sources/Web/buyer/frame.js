@@ -15,8 +15,8 @@ import { Venue } from "./venue.js";
 import { onSaleFrom, saleState, showTime, words } from "./words.js";
 
 /**
- * What the element sends. `selected` counts only with a new `serial`. Older versions of the
- * element send no `colours`.
+ * What the element sends. `selected` counts only with a new `serial`. `colours` is missing
+ * until the element has read them.
  * @typedef {{event: string, max: number, token: string, code: string, selected: string[],
  *   mine: string[], serial: number, mayStream: boolean, windowHeight: number,
  *   colours?: import("./theme.js").ShopColours}} Settings

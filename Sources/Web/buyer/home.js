@@ -24,8 +24,8 @@ export async function show(main, _, signal) {
 
   function start() {
     // first.js asks for the same first page.
-    const query = new URLSearchParams({ limit: 20, from: listedFrom(), q: search.value });
-    if (!search.value) query.delete("q");
+    const q = search.value.trim();
+    const query = new URLSearchParams({ limit: 20, from: listedFrom(), ...(q && { q }) });
     events = new MergedList(`/events?${query}`, async (path) => {
       const longer = path.includes("&cursor=") ? path.replace("limit=20", "limit=50") : path;
       const { body, headers, sentAt } = await call("GET", longer, { signal });

@@ -1,6 +1,6 @@
 // The buyer is the user of a shop's token, or this browser's session. Only calls that need the
 // token carry it, so that an edge can cache maps and lists.
-import { call, everyCall, Refusal } from "../common/api.js";
+import { call, everyCall } from "../common/api.js";
 import { inGroupOf } from "../common/groups.js";
 import { areReadsOpen, isOpenSale } from "../common/settings.js";
 import { formerEvents, keepSession, session, userID } from "./memory.js";
@@ -35,16 +35,8 @@ export async function postAsBuyer(event, path, body) {
   const token = sessionStorage.getItem(tokenPlace);
   if (token) return post(token);
   if (former.includes(event)) return post(undefined, userID());
-  try {
-    if (!session()) keepSession((await call("POST", inGroupOf(event, "/sessions"))).body.token);
-    return await post(session());
-  } catch (error) {
-    // An older leader or edge knows no sessions.
-    const isOlder = error instanceof Refusal && error.status === (session() ? 401 : 404);
-    if (!isOlder || !isOpenSale) throw error;
-    former.push(...formerEvents(event));
-    return post(undefined, userID());
-  }
+  if (!session()) keepSession((await call("POST", inGroupOf(event, "/sessions"))).body.token);
+  return post(session());
 }
 
 /** Whether the shop's token is to blame if a call isn't authenticated. */

@@ -1,6 +1,5 @@
 // What outlives a reload: no more than is needed to ask the server again. Each purchase has an
 // entry of its own, so that two tabs don't overwrite each other's.
-import { newKey } from "../common/api.js";
 
 const prefix = "holdfast/";
 
@@ -15,25 +14,18 @@ function read(name) {
 const write = (name, value) => localStorage.setItem(prefix + name, JSON.stringify(value));
 
 /** The id that versions without sessions have used. Anybody who learns it can act as its user. */
-export function userID() {
-  if (!read("user")) write("user", newKey());
-  // Another tab may have been faster.
-  return read("user");
-}
+export const userID = () => read("user");
 
 export const session = () => read("session") ?? undefined;
 // Another tab may have been faster.
 export const keepSession = (token) => write("session", session() ?? token);
 
-/**
- * The events at which this browser has used `userID`, and has to go on with it.
- * @param {string} [added]
- */
-export function formerEvents(added) {
-  if (!added && !read("user")) return [];
+/** The events at which this browser has used `userID`, and has to go on with it. */
+export function formerEvents() {
+  if (!userID()) return [];
   const events = read("former")
     ?? [...purchases().map(({ event }) => event), ...namesIn("ticket/"), ...namesIn("wish/")];
-  write("former", [...new Set(added ? [...events, added] : events)]);
+  write("former", [...new Set(events)]);
   return read("former");
 }
 

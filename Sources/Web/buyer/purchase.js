@@ -1,7 +1,6 @@
 // A purchase, from the hold to the order. Each step is written down before it is sent, so that it
 // can be sent again, unchanged, after a reload: the server then tells what became of it.
 import { call, newCallID, newKey, NoAnswer, pause, Refusal } from "../common/api.js";
-import { commitAt } from "../common/commit.js";
 import { areReadsOpen } from "../common/settings.js";
 import { learnTime } from "./clock.js";
 import { postAsBuyer } from "./identity.js";
@@ -169,10 +168,10 @@ export async function finish(purchase, tell, signal) {
     const number = purchase.declined ?? 0;
     let progress;
     try {
-      const { status, body } = await commitAt(purchase.amount, {
+      const { status, body } = await send({
         payment_token: purchase.token || undefined, payment_signature: purchase.signature,
-        idempotency_key: `pay-${purchase.hold}-${number}`,
-      }, send);
+        idempotency_key: `pay-${purchase.hold}-${number}`, expected_amount: purchase.amount,
+      });
       if (status === 200) {
         end(purchase, { order: body.order_id });
         return body;

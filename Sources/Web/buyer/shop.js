@@ -20,8 +20,8 @@ const shops = new Map();
 let shown = {};
 
 /**
- * The shop that sells an event, or the cluster's own. It is empty if the node doesn't answer or is
- * too old to have one, because that mustn't stop the sale.
+ * The shop that sells an event, or the cluster's own. It is empty if the node doesn't answer,
+ * because that mustn't stop the sale.
  * @param {string} [event]
  */
 export function shopOf(event) {

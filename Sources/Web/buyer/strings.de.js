@@ -338,7 +338,6 @@ export default {
   share: "Teilen",
   mail: "An mich senden",
   qrCode: "QR-Code für den Einlass",
-  noCode: "Zeigen Sie am Einlass diese Bestellnummer.",
   refunded: "Erstattet",
   owed: (price) => `Sie bekommen noch ${price} zurück.`,
   owedBecause: {

@@ -321,7 +321,6 @@ export default {
   share: "Share",
   mail: "Send to myself",
   qrCode: "QR code to show at the entrance",
-  noCode: "Show this order number at the entrance.",
   refunded: "Refunded",
   owed: (price) => `We owe you ${price}.`,
   owedBecause: {

@@ -331,7 +331,6 @@ const words = {
   share: "Compartir",
   mail: "Enviármelo",
   qrCode: "Código QR para enseñar en la puerta",
-  noCode: "Enseña este número de pedido en la puerta.",
   refunded: "Reembolsado",
   owed: (price) => `Te debemos ${price}.`,
   owedBecause: {

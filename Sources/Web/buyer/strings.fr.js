@@ -335,7 +335,6 @@ const words = {
   share: "Partager",
   mail: "Me l’envoyer",
   qrCode: "Code QR à présenter à l’entrée",
-  noCode: "Présentez ce numéro de commande à l’entrée.",
   refunded: "Remboursé",
   owed: (price) => `Nous vous devons ${price}.`,
   owedBecause: {

@@ -329,7 +329,6 @@ const words = {
   share: "Condividi",
   mail: "Invia a me",
   qrCode: "Codice QR da mostrare all’ingresso",
-  noCode: "Mostra questo numero d’ordine all’ingresso.",
   refunded: "Rimborsato",
   owed: (price) => `Ti dobbiamo ${price}.`,
   owedBecause: {

@@ -7,11 +7,10 @@ import { priceText, showTime, words } from "./words.js";
 /**
  * @typedef {object} Order as the API has it
  * @property {string} order_id
- * @property {string} [number] older nodes have none
  * @property {string} currency
  * @property {string[]} seat_ids
  * @property {{seat_id: string, amount: number | null, ticket_type: string | null}[]} [seats]
- * @property {{seat_id: string, code: string}[]} [tickets] older nodes have none
+ * @property {{seat_id: string, code: string}[]} tickets
  * @property {{name?: string} | null} [holder]
  *
  * @typedef {Parameters<typeof showTime>[0] & {
@@ -43,17 +42,15 @@ export function ticketsOf({ order, event, place, shop }, stamp) {
           typeof amount === "number" && make("span.price", {}, priceText(amount, order.currency))),
         Boolean(order.holder?.name) && make("p.name", {}, make("bdi", {}, order.holder?.name))),
       make("div.stub", {}, stamp ? make("p.stamp", {}, stamp)
-        : proof(order.tickets?.find(isThisSeat)?.code, order.number ?? order.order_id)));
+        : order.tickets.filter(isThisSeat).flatMap(({ code }) => proof(code))));
   });
 }
 
 /**
  * The code for a camera, and in groups of four for typing.
- * @param {string | undefined} code
- * @param {string} number lets the staff find a ticket that has no code
+ * @param {string} code
  */
-function proof(code, number) {
-  if (!code) return [make("p", {}, words.noCode), make("code", {}, number)];
+function proof(code) {
   return [fitsQR(code) && qrImage(code, words.qrCode),
     make("code.code", { translate: false }, code.replace(/.{4}(?=.)/g, "$& "))];
 }

@@ -94,9 +94,9 @@ export function alone(name) {
 }
 
 /**
- * Whether seats can be bought at that time, or why not. Events of earlier versions have no status:
- * they are on sale. The API sells until an event is archived, and the page only until the show is
- * over. If the organizer has set no end, latecomers have an hour.
+ * Whether seats can be bought at that time, or why not. The API sells until an event is archived,
+ * and the page only until the show is over. If the organizer has set no end, latecomers have an
+ * hour.
  * @param {{starts_at: string, status?: string, listed?: boolean, ends_at?: string | null,
  *   on_sale_at?: string | null, off_sale_at?: string | null}} event
  * @param {number} now

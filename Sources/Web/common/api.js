@@ -77,30 +77,21 @@ async function watch(asked, isWaiting, onSilence) {
 const isReading = (method = "GET") => ["GET", "HEAD"].includes(method);
 
 /**
- * Sends an attempt of a write. Nodes of 0.4.0 don't allow `Holdfast-Call` from another origin, and
- * a browser reports that like a lost answer. So a read finds out first.
- */
-async function fetchWrite(origin, path, options, callID) {
-  const named = { "Holdfast-Call": callID }, { signal } = options;
-  const isNamed = callID && (!origin || await fetch(`${origin}/groups`, {
-    headers: named, cache: "no-store", signal,
-  }).then(() => true, () => false));
-  return fetch(origin + path, { ...options, headers: { ...options.headers, ...isNamed && named } });
-}
-
-/**
  * `fetch` at a node that answers, as far as one knows. A read, or a write that `hasKey`, fails if
  * its node is silent.
  */
 export async function fetchAnywhere(path, options, hasKey = false, callID = "") {
   const asked = place, isRead = isReading(options.method), attempt = new AbortController();
   const key = isRead && everyCall.openReads?.test(path) ? "" : everyCall.key;
-  const headers = { ...(key && { Authorization: `Bearer ${key}` }), ...options.headers };
+  const headers = {
+    ...(key && { Authorization: `Bearer ${key}` }), ...options.headers,
+    ...(callID && !isRead && { "Holdfast-Call": callID }),
+  };
   // The buyers' oldest browsers lack `AbortSignal.any`.
   if (options.signal?.aborted) attempt.abort();
   if (!isRead) options.signal?.addEventListener("abort", () => attempt.abort());
-  const response = isRead ? fetch(places[asked] + path, { ...options, headers })
-    : fetchWrite(places[asked], path, { ...options, headers, signal: attempt.signal }, callID);
+  const response = fetch(places[asked] + path,
+    { ...options, headers, signal: isRead ? options.signal : attempt.signal });
   let isWaiting = true;
   try {
     return await new Promise((resolve, reject) => {
@@ -144,7 +135,7 @@ export async function call(method, path, {
   const sent = { ...headers };
   if (body !== undefined) {
     sent["Content-Type"] = "application/json";
-    // Otherwise a node would ignore a value that doesn't fit, such as a mistyped email address.
+    // Without this, a leader of 0.7.0 would ignore an invalid value, such as a mistyped address.
     sent["Prefer"] = "handling=strict";
   }
   if (key) sent["Authorization"] = `Bearer ${key}`;

@@ -41,12 +41,9 @@ async function learn() {
     // The login page of a Wi-Fi network has no groups.
     call("GET", path, { patienceMs: graceMs / 2 }).then(({ body }) => body.groups ?? []),
     pause(2 * graceMs).then(() => Promise.reject(new NoAnswer(path)))]);
-  const groups = await read("/groups").catch((error) => {
-    // The nodes or the edge are older than groups.
-    if (error.status === 404) return [0];
+  const groups = await read("/groups")
     // An edge may have asked only group 0.
-    return read(naming(1, "/groups")).catch(() => Promise.reject(error));
-  });
+    .catch((error) => read(naming(1, "/groups")).catch(() => Promise.reject(error)));
   // While a group is being added, some nodes don't know it yet.
   if (groups.length > known.length) known = groups;
   isLearnt = true;

@@ -2,7 +2,6 @@
 // known, and every step can be repeated, so a reload, a second click or a closed tab does no harm.
 import { money } from "../buyer/words.js";
 import { Refusal } from "../common/api.js";
-import { commitAt, isAboutField } from "../common/commit.js";
 import { total } from "./amounts.js";
 import { explain, Mistake } from "./controls.js";
 import { lookUp, ordersWithSeat } from "./finding.js";
@@ -153,15 +152,14 @@ async function bookPart(part, hold, { kind, key, method }) {
     return order.order_id;
   }
   if (kind === "payment") return reportPaid(order, part, { reference: key, method });
-  // A cluster that is being upgraded doesn't check the amount.
   if (amount !== part.amount) throw pricesChanged(hold);
   const payment = kind === "reservation" ? { paying: { reservation: true } }
     : { paid: { method, reference: "box office", amount, currency } };
-  const answer = await commitAt(amount, { ...amount > 0 && payment, idempotency_key: key },
-    (body) => ask("POST", `/reservations/${hold.hold_id}/commit`, { body }),
-  ).catch((error) => {
-    throw isRefusal(error, "amount_changed") ? pricesChanged(error.problem) : error;
-  });
+  const body = { ...amount > 0 && payment, idempotency_key: key, expected_amount: amount };
+  const answer = await ask("POST", `/reservations/${hold.hold_id}/commit`, { body })
+    .catch((error) => {
+      throw isRefusal(error, "amount_changed") ? pricesChanged(error.problem) : error;
+    });
   return answer.body.order_id;
 }
 
@@ -197,11 +195,9 @@ export const report = async ({ payment }, body) =>
  */
 async function reportPaid(order, { event, amount }, how) {
   if (order?.status === "pending" || order?.status === "confirmed") {
-    const body = { status: "succeeded", ...how };
+    const body = { status: "succeeded", ...how, expected_amount: amount };
     try {
-      // A cluster that refuses `expected_amount` can't change a reservation either.
-      const { status } = await report(order, { ...body, expected_amount: amount }).catch((error) =>
-        (isAboutField(error, "expected_amount") ? report(order, body) : Promise.reject(error)));
+      const { status } = await report(order, body);
       if (status === "confirmed") return order.order_id;
     } catch (error) {
       if (isRefusal(error, "amount_changed")) throw new Changed("");

@@ -86,38 +86,27 @@ async function askToCancel(opened) {
     + `${delayMinutes} minutes. Until then, you can take this back.`), {
     label, kind: ".danger",
     work: async () => {
-      if (await schedule(opened)) return refresh();
-      return askToCancelNow(opened, "Holdfast can’t delay a cancellation at the moment, "
-        + "for example because it is being upgraded. Nothing has been changed yet.");
+      await schedule(opened);
+      refresh();
     },
   });
 }
 
-/**
- * Returns false if the cluster can't schedule a cancellation. An older leader ignores the field,
- * and a newer one refuses it while any node is older.
- * @param {Opened} opened
- */
+/** @param {Opened} opened */
 async function schedule(opened) {
   // The cluster's clock decides, and the browser's may be wrong by hours.
   const { body: known, headers, sentAt } =
     await ask("GET", newest(`/events/${opened.show.event_id}`));
-  if (known.status === "cancelled" || known.cancel_at) return true;
+  if (known.status === "cancelled" || known.cancel_at) return;
   learnTime(headers, sentAt);
   const time = new Date(serverTime() + delayMinutes * 60_000).toISOString();
-  try {
-    const { body: show } = await changeShow(opened, { cancel_at: time });
-    return Boolean(show.cancel_at) || show.status === "cancelled";
-  } catch (error) {
-    if (isRefusal(error, "not_ready")) return false;
-    throw error;
-  }
+  await changeShow(opened, { cancel_at: time });
 }
 
-/** @param {Opened} opened @param {string[]} reasons */
-async function askToCancelNow(opened, ...reasons) {
+/** @param {Opened} opened */
+async function askToCancelNow(opened) {
   const { heading, consequences } = await describe(opened);
-  question(heading, paragraphs(...reasons, ...consequences, "You can’t undo this."), {
+  question(heading, paragraphs(...consequences, "You can’t undo this."), {
     label: "Cancel now, for good", kind: ".danger",
     work: async () => {
       await changeShow(opened, { status: "cancelled" });

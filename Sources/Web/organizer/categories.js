@@ -34,7 +34,7 @@ const ownKeys = new WeakMap();
 function reprice(fields, category, field) {
   const amountOf = (/** @type {string} */ text) => amountOrNaN(text, fields.currency);
   const [before, after] = [category.price, field.value].map(amountOf);
-  const twin = fields.categories?.find((one) => one !== category && amountOf(one.price) === after);
+  const twin = fields.categories.find((one) => one !== category && amountOf(one.price) === after);
   field.setCustomValidity(twin ? `${twin.name || "Another category"} has this price already.`
     : Number.isNaN(after) ? "Enter an amount such as 25, without thousands separators." : "");
   if (!field.reportValidity()) return;
@@ -63,7 +63,7 @@ function preview(fields, venue) {
     Object.entries(prices).filter(([, text]) => text).map(([key, text]) => [key, amountOf(text)]),
   )), NaN);
   const prices = [...new Set(amounts)].filter(Number.isFinite).sort((one, other) => one - other);
-  const categories = fields.categories?.map((one) => ({ ...one, price: amountOf(one.price) }));
+  const categories = fields.categories.map((one) => ({ ...one, price: amountOf(one.price) }));
   return { amounts, signs: new PriceSigns(prices, categories) };
 }
 
@@ -73,7 +73,7 @@ function preview(fields, venue) {
  * @param {{changed: (focus: string) => void, openMap: (index: number) => void}} actions
  */
 export function categoryCard(fields, venue, { changed, openMap }) {
-  const { categories = [] } = fields;
+  const { categories } = fields;
   const rows = categories.map((category, index) => {
     ownKeys.delete(category);
     const id = (/** @type {string} */ name) => categoryID(index, name);
@@ -117,7 +117,5 @@ export function categoryCard(fields, venue, { changed, openMap }) {
       + "follow. The map strengthens pale colours and replaces grey ones, which look taken."),
     rows.map((row) => row.element), categories.length < categoriesMax && make("div.actions", {},
       Object.assign(button("Add a category", add), { id: "add-category" })));
-  // An older node has no categories.
-  element.hidden = !fields.categories;
   return { element, update };
 }

@@ -36,18 +36,12 @@ const refusals = {
   rate_limited: "There are too many requests right now. Try again in a moment.",
 };
 
-/** Nodes refuse these fields until all of them are newer than 0.6.0. */
-const newFields = ["price_categories", "event"];
-
 /** @param {unknown} error */
 export function explain(error) {
   if (error instanceof Mistake) return error.message;
   if (error instanceof NoAnswer) return "Holdfast isn’t answering. It’s safe to try again.";
   if (error instanceof Refusal && error.isBallotFirst) {
     return "The ballot is being drawn. You can sell seats as soon as it has finished.";
-  }
-  if (error instanceof Refusal && newFields.includes(error.problem.errors?.[0]?.field)) {
-    return "Price categories and seat lists work once all servers are upgraded.";
   }
   if (error instanceof Refusal) return refusals[error.code] ?? error.message;
   reportError(error);

@@ -12,7 +12,6 @@ import {
 import { typeSelect } from "./lines.js";
 import { moneyBack } from "./order.js";
 import { isReserved } from "./orders.js";
-import { whyUnchanged } from "./reseating.js";
 import { nameSeats, numberOf, seatName } from "./seating.js";
 import { ask, mayUndo, read, refresh } from "./session.js";
 import { usedWarning } from "./used.js";
@@ -58,8 +57,7 @@ export function askForContact(shown, orders) {
       // Metadata is replaced as a whole, and other programs have their own keys in it.
       const path = `/orders/${order.order_id}`, { metadata = {} } = await read(path);
       for (const name of edited) metadata[name] = fields[name].trim() || undefined;
-      await ask("PATCH", path, { body: { holder, metadata: edited[0] && metadata } })
-        .catch((error) => { throw isReserved(order) ? whyUnchanged(error) : error; });
+      await ask("PATCH", path, { body: { holder, metadata: edited[0] && metadata } });
     }
     refresh();
   }

@@ -49,7 +49,7 @@ export function sectionTexts({ "*": usual, ...others }, currency, hall) {
 
 /** @param {Show["price_categories"]} categories @param {string} currency */
 export const categoryTexts = (categories, currency) =>
-  categories?.map((one) => ({ ...one, price: amountText(one.price, currency) }));
+  categories.map((one) => ({ ...one, price: amountText(one.price, currency) }));
 
 /** @param {Partial<Show> & {currency: string}} show @param {Hall} hall */
 export function fieldsOf(show, hall) {
@@ -61,7 +61,8 @@ export function fieldsOf(show, hall) {
     description: show.description ?? "", image_url: show.image_url ?? "",
     starts_at: clock(show.starts_at), ends_at: clock(show.ends_at),
     on_sale_at: clock(show.on_sale_at), off_sale_at: clock(show.off_sale_at),
-    prices: texts(show.prices), categories: categoryTexts(show.price_categories, show.currency),
+    prices: texts(show.prices),
+    categories: categoryTexts(show.price_categories ?? [], show.currency),
     types: (show.ticket_types ?? []).map((type) => ({ ...type, prices: texts(type.prices) })),
     seatsMax: String(show.max_seats_per_user ?? ""),
     holdMinutes: String(Math.ceil(holdSeconds.default / 60)), holdSeconds,
@@ -92,7 +93,7 @@ export const amountsOf = ({ prices: usual, types, categories, currency }) => ({
       sellers_only: Boolean(isOurs),
     };
   }),
-  price_categories: categories?.map(({ name, price, color }, index) => ({
+  price_categories: categories.map(({ name, price, color }, index) => ({
     name: name.trim(), price: parseAmount(price, currency, categoryID(index, "price")), color,
   })),
 });

@@ -14,17 +14,17 @@ const readingsMax = 10;
 
 /**
  * Asks the index of all groups, or that of one show's group. The result isn't complete if there are
- * too many orders, or if a group is silent or has no index until it is upgraded.
+ * too many orders, or if a group can't answer at the moment.
  * @param {string} text @param {AbortSignal} [signal] @param {string} [event]
  * @returns {Promise<{orders: Order[], isComplete: boolean}>}
  */
 export async function lookUp(text, signal, event) {
   const path = newest("/orders/search", { q: text, limit: String(foundMax) });
   const groups = event ? [groupOf(event)] : undefined;
-  // Without an index, the answer is a 503 that no repetition would change.
+  // The other groups' orders must not wait for a group that has no leader.
   const answers = await askEach("GET", path, { signal, patienceMs: 0 }, groups)
     .catch((error) => {
-      if (!(error instanceof NoAnswer) && ![404, 503].includes(error.status)) throw error;
+      if (!(error instanceof NoAnswer) && error.status !== 503) throw error;
     });
   if (!answers) return { orders: [], isComplete: false };
   const pages = Array.from(answers.results.values(), ({ body }) => body);
@@ -35,12 +35,12 @@ export async function lookUp(text, signal, event) {
 }
 
 /**
- * The orders that have a seat. An older node ignores `seat_id`, and finds them by `q`.
+ * The orders that have a seat.
  * @param {string} event @param {string} id @param {AbortSignal} [signal]
  * @returns {Promise<Order[]>}
  */
 export const ordersWithSeat = (event, id, signal) =>
-  readAll(`/events/${event}/orders`, signal, { seat_id: id, q: id });
+  readAll(`/events/${event}/orders`, signal, { seat_id: id });
 
 /**
  * Staff type a seat as they say it, such as "Stalls A 12" or "A12", but the API wants its id.

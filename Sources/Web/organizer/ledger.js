@@ -38,8 +38,7 @@ export const byTime = (movements) =>
  * @returns {Promise<import("./types.js").MoneyRow[]>}
  */
 export function moneyOf({ event_id: event, order_id: order }, signal) {
-  // An older node ignores `order_id`, and finds the order by `q`.
-  return readAll(`/events/${event}/payments`, signal, order ? { order_id: order, q: order } : {});
+  return readAll(`/events/${event}/payments`, signal, order ? { order_id: order } : {});
 }
 
 /** @param {{event_id: string}} show @param {AbortSignal} signal */

@@ -69,10 +69,9 @@ async function moneyCards(orders, show, signal, isAtTill) {
   const lists = isCashier() || isAtTill ? []
     : await Promise.all(orders.map((one) => moneyOf(one, signal)));
   const all = lists.flat();
-  // Only an older node names no creditor.
   const owed = new Map(orders.flatMap((order) => (order.open_refunds ?? []).map((one) =>
     [one.refund_id, {
-      ...order, ...one, holder: one.user_id ? one.holder : order.holder,
+      ...order, ...one, holder: one.holder,
       row: all.find((row) => row.refund_id === one.refund_id),
     }])));
   const rows = byTime(all.flatMap((row) => row.movements ?? [])).map((one) => [

@@ -1,7 +1,6 @@
 // Refunds that haven't reached their buyers: why they wait, and who has to act.
 import { money } from "../buyer/words.js";
 import { newKey } from "../common/api.js";
-import { isAboutField } from "../common/commit.js";
 import { fill, make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
 import { total } from "./amounts.js";
@@ -21,7 +20,7 @@ import { nameAndDate } from "./zones.js";
  * @typedef {import("./types.js").OwedRefund} OwedRefund
  * @typedef {import("./types.js").Order} Order
  * @typedef {Record<"id" | "order" | "reference" | "method" | "what" | "wait", string>
- *   & {amount: number, currency?: string}} Payout `what` has the amount and the creditor, in words
+ *   & {amount: number}} Payout `what` has the amount and the creditor, in words
  */
 
 /** A cancelled show can owe thousands. */
@@ -39,7 +38,7 @@ const reasons = {
   payout: "The payment provider couldn’t refund this.",
 };
 
-/** @typedef {Pick<OwedRefund, "holder" | "user_id">} Buyer */
+/** @typedef {Partial<Pick<OwedRefund, "holder" | "user_id">>} Buyer */
 
 /**
  * The id by which a shop knows its customer. Those of the till and of open sales are random.
@@ -177,11 +176,8 @@ export function owedList(readOwed) {
 export async function refundsOfOrder(refunds, signal) {
   if (!isCashier() || !refunds.some(isOurs)) return openRefunds(refunds);
   const ids = [...new Set(refunds.filter(isOurs).map((one) => one.order_id))];
-  // An older node refuses the list, and decides only when the payout is recorded.
-  const own = await eachOf(ids,
-    (id) => readAll(inGroupOf(id, "/ledger/owed"), signal, { order_id: id }))
-    .then((lists) => lists.flat(),
-      (error) => (isRefusal(error, "forbidden") ? refunds : Promise.reject(error)));
+  const own = (await eachOf(ids,
+    (id) => readAll(inGroupOf(id, "/ledger/owed"), signal, { order_id: id }))).flat();
   return openRefunds(refunds, ({ refund_id: id }) => own.some((one) => one.refund_id === id));
 }
 
@@ -246,37 +242,18 @@ const changedNews = "Pay nothing. This refund was paid out or has changed in the
 /**
  * The reference tells a repetition from another till's payout, so it stays until there is an
  * answer.
- * @param {Payout} payout @param {boolean} isRecorded by this till or by another
+ * @param {Payout} payout
  */
-async function record(payout, isRecorded = false) {
-  const { id, reference, what, amount, currency } = payout;
+async function record(payout) {
+  const { id, reference, what, amount } = payout;
   const method = payout.method === atProvider ? undefined : payout.method;
   const isToPay = method !== undefined && method !== sameMoney;
   const way = ways.get(payout.method) ?? method;
   let news = isToPay ? `Recorded. Now pay ${what} (${way}).` : "Recorded. Pay nothing.";
-  /**
-   * A cluster that is being upgraded records what is owed by now.
-   * @param {object} body
-   */
-  async function send(body) {
-    const { body: answer } = await ask("POST", `/payments/${id}/refunded`, { body });
-    if (!isToPay || !currency || (answer.amount ?? amount) === amount) return;
-    news = `Recorded, but the amount has changed. Pay ${money(answer.amount, currency)} `
-      + `instead of ${what} (${way}).`;
-  }
   keep("payouts", [...besides(payout), payout]);
   try {
-    await send({ reference, method, expected_amount: amount }).catch((error) => {
-      if (!isAboutField(error, "expected_amount")) throw error;
-      return send({ reference, method });
-    }).catch(async (error) => {
-      if (!isToPay || !isAboutField(error, "method")) throw error;
-      // A cluster that is being upgraded reads the method from a reference that all tills share.
-      await send({ reference: `box office: ${method}` });
-      if (!isRecorded) return;
-      news = `A payout of ${what} is recorded, but it may be another till’s. Ask the other tills, `
-        + "and pay only if none of them has paid.";
-    });
+    const body = { reference, method, expected_amount: amount };
+    await ask("POST", `/payments/${id}/refunded`, { body });
   } catch (error) {
     if (!isFinal(error)) throw error;
     news = isRefusal(error, "amount_changed") ? changedNews : `Pay nothing. ${explain(error)}`;
@@ -294,8 +271,7 @@ async function record(payout, isRecorded = false) {
 async function resume(payout, isWanted) {
   if (isTold(payout)) return tell("Pay nothing. This payout was finished in another tab.");
   const state = await stateOf(payout);
-  if (state === "recorded") return record(payout, true);
-  if (state === "owed" && isWanted) return record(payout);
+  if (state === "recorded" || state === "owed" && isWanted) return record(payout);
   keep("payouts", besides(payout));
   return tell(state === "owed"
     ? "Nothing was recorded, so pay nothing. The refund is still owed." : changedNews);
@@ -335,8 +311,8 @@ function askToPay(refund) {
     if (earlier) return resume(earlier, true);
     const reference = `payout ${newKey().slice(0, 13)}`;
     const { waits_for: wait } = refund;
-    const payout = { id, order, reference, method: way.value, what, amount, currency, wait };
-    // An older node accepts a second payout.
+    const payout = { id, order, reference, method: way.value, what, amount, wait };
+    // The node checks the amount, but not whether the refund still waits for the same thing.
     if (await stateOf(payout) !== "owed") throw new Mistake(changedNews);
     return record(payout);
   }

@@ -14,7 +14,7 @@ import { ask } from "./session.js";
  */
 
 /**
- * Stores nothing. An older node refuses the field `event`.
+ * Stores nothing.
  * @param {Hall} hall @param {Draft} draft
  * @returns {Promise<{prices: import("./types.js").Prices, notes: string[], warnings: string[],
  *   price_categories: import("../buyer/signs.js").Category[]}>}
@@ -43,7 +43,7 @@ function sentence(text, types = []) {
  * @param {Hall} hall @param {Draft} draft
  */
 export async function priceWarnings(hall, draft) {
-  // The node is too old to tell, or it refuses the draft, and saving will say why.
+  // If the node refuses the draft, saving will say why.
   const answer = await review(hall, draft).catch((error) => {
     if (!(error instanceof Refusal) || error.status === 429 || error.status >= 500) throw error;
   });
@@ -56,7 +56,7 @@ export async function priceWarnings(hall, draft) {
  */
 async function takePrices(file, fields, hall) {
   const { currency } = fields;
-  const categories = fields.categories?.filter(({ name, price }) => name.trim() && price);
+  const categories = fields.categories.filter(({ name, price }) => name.trim() && price);
   const draft = { ...amountsOf({ ...fields, categories }), currency };
   const answer = await review(hall, { ...draft, seat_list: await textOf(file) });
   Object.assign(fields, {

@@ -57,7 +57,7 @@ export function priceCards(fields, hall, currency) {
     key === section || key in fields.prices || fields.types.some((type) => key in type.prices);
 
   /** @param {string} text */
-  const hasCategory = (text) => fields.categories?.some(({ price }) =>
+  const hasCategory = (text) => fields.categories.some(({ price }) =>
     amountOrNaN(price, fields.currency) === amountOrNaN(text, fields.currency));
 
   /** @param {import("./fields.js").PriceTexts} texts @param {string} [type] */

@@ -12,7 +12,7 @@ import { allSeats, seatLines } from "./lines.js";
 import { isReserved } from "./orders.js";
 import { buyerOf } from "./payouts.js";
 import { hallOf, inOrder, loadSeats, nameSeats, numberOf, seatPicker } from "./seating.js";
-import { ask, isRefusal, keep, read } from "./session.js";
+import { ask, keep, read } from "./session.js";
 import { nameAndDate } from "./zones.js";
 
 /**
@@ -93,17 +93,13 @@ async function save(draft, changed) {
     await ask("PATCH", `/reservations/${hold.hold_id}`, { body: Object.fromEntries(fields) });
   } catch (error) {
     const taken = takenSeats(error);
-    if (taken.length === 0) throw whyUnchanged(error);
+    if (taken.length === 0) throw error;
     for (const seat of venue.numbers(taken)) chosen.delete(seat);
     changed();
     throw new Mistake(`Nothing was saved, because ${nameSeats(venue, taken)} isn’t free any more.`);
   }
   toast("The reservation is changed.");
 }
-
-/** @param {unknown} error from a change of a reservation */
-export const whyUnchanged = (error) => (isRefusal(error, "payment_pending")
-  ? new Mistake("Reservations can be changed once all servers are upgraded.") : error);
 
 /**
  * The map, on which the reservation's own seats count as free, so they can be chosen again.

@@ -35,9 +35,7 @@ import { fromClock, isAhead, minuteMs, toClock } from "./zones.js";
 export const newRun = (hall, model) => ({
   hallID: hall.venue_id, dates: [{ starts: "" }], lengthMinutes: "", closeMinutes: "0",
   presales: [], blocked: [],
-  fields: fieldsOf(
-    { price_categories: [], ...model, starts_at: undefined, ends_at: null, off_sale_at: null },
-    hall),
+  fields: fieldsOf({ ...model, starts_at: undefined, ends_at: null, off_sale_at: null }, hall),
 });
 
 /**
@@ -83,8 +81,6 @@ export function planOf(run, hall, isForSale) {
     Date.parse(fromClock(date.starts, hall.time_zone, `date/${index}`) ?? ""));
   const shared = bodyOf(run.fields, hall);
   checkBody(shared, hall);
-  // An older node would refuse even an empty list.
-  if (!shared.price_categories?.length) shared.price_categories = undefined;
   const dates = starts.map((start, index) => {
     const after = (/** @type {number} */ minutes) =>
       new Date(start + minutes * minuteMs).toISOString();

@@ -74,11 +74,11 @@ function carriedTypes(venue, own, before, after) {
  * @param {Body["price_categories"]} own
  * @param {Body["price_categories"]} before @param {Body["price_categories"]} after
  */
-function carriedCategories(own, before = [], after = []) {
+function carriedCategories(own, before, after) {
   /** @type {(list: typeof before, category: (typeof before)[0]) => typeof category | undefined} */
   const twin = (list, { name, price }) =>
     list.find((one) => one.name === name) ?? list.find((one) => one.price === price);
-  const kept = (own ?? []).flatMap((category) => {
+  const kept = own.flatMap((category) => {
     const old = before.find(({ name }) => name === category.name), now = old && twin(after, old);
     return !old ? [category] : now ? [{ ...category, ...difference(old, now) }] : [];
   });

@@ -54,7 +54,7 @@ export async function showSales(panel, opened, signal) {
   const { show } = opened, venue = venueOf(opened);
   /** @type {Seats | undefined} undefined if the show is archived */
   let seats = new Seats(show.event_id, venue, key());
-  const totalsAt = followTotals(venue, signal, latestReadCount);
+  const totalsAt = followTotals(show.event_id, signal, latestReadCount);
   let shownStates = "", shownTotals = "";
   const [summary, orders] = [make("div.stack"), make("div.stack")];
   const owed = owedList((countMax) => owedAt(show.event_id, signal, countMax));

@@ -8,7 +8,7 @@ import { latest, orderList } from "./orders.js";
 import { hallOf, venueOf } from "./seating.js";
 import { eachOf, keep, kept, read, readAll } from "./session.js";
 import { allShows, currentShows } from "./shows.js";
-import { totalsOf } from "./totals.js";
+import { readTotals } from "./totals.js";
 import { nameAndDate } from "./zones.js";
 
 /**
@@ -143,7 +143,7 @@ export function showOrdersOfShow(panel, opened, signal) {
     },
     thorough: (search) => search.scan(show, venue),
     async browse({ element, signal: own }) {
-      const { order_count: count, latest_orders: some } = await totalsOf(venue, own, latestCount);
+      const { order_count: count, latest_orders: some } = await readTotals(id, own, latestCount);
       const list = (/** @type {Order[]} */ all) => orderList(latest(all, Infinity), show, venue);
       const readRest = async () => fill(element, list(await readAll(`/events/${id}/orders`, own)));
       const isAll = some.length >= count, paidCount = latest(some, Infinity).length;

@@ -32,7 +32,7 @@ function blockBetween(venue, corners) {
  */
 export function openSeatPrices(fields, hall, { opener, category = -1, edited }) {
   const { currency, types } = fields, closing = new AbortController();
-  const { price_categories: categories = [], ...amounts } = amountsOf(fields);
+  const { price_categories: categories, ...amounts } = amountsOf(fields);
   const lists = [amounts.prices, ...amounts.ticket_types.map((type) => type.prices ?? {})];
   checkPrices(lists[0], hall);
   const show = /** @type {import("./types.js").Show} */ (

@@ -7,8 +7,6 @@ import { withinLimits, withProgress } from "../common/progress.js";
 const keyPlace = "holdfast-organizer-key";
 const staleAfterMs = 5_000;
 const callsAtOnceMax = 4;
-/** An older node ignores these parameters of a list, so the page applies them, too. */
-const filters = ["event_id", "order_id", "type"];
 
 export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
 
@@ -20,10 +18,9 @@ export const isCashier = () => kept("is-cashier") === true;
 
 /**
  * Whether the key may refund or correct the order, and waive a price when it exchanges its seats.
- * An older node doesn't say, and then refuses the call if it must.
  * @param {import("./types.js").Order} order from `readOrder`
  */
-export const mayUndo = (order) => !isCashier() || order.own_sale !== false;
+export const mayUndo = (order) => !isCashier() || order.own_sale === true;
 
 /** @param {string} text @param {boolean} isSellers */
 export function signIn(text, isSellers) {
@@ -138,10 +135,8 @@ const readingPage = (page) => `Reading page ${page} of a long list…`;
  * @param {(rows: any[]) => boolean} take returns whether it wants more
  */
 export const readPages = (path, signal, query, take) => withProgress(async (tell) => {
-  const isWanted = (/** @type {Record<string, string>} */ row) =>
-    filters.every((name) => !query[name] || !row[name] || row[name] === query[name]);
   let page = await read(path, signal, query);
-  for (let number = 2; take(page.data.filter(isWanted)) && page.has_more; number += 1) {
+  for (let number = 2; take(page.data) && page.has_more; number += 1) {
     tell(readingPage(number));
     page = await read(path, signal, { ...query, cursor: page.next_cursor });
   }

@@ -3,7 +3,6 @@ import { money, number } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
 import { presalesOf } from "./allotments.js";
-import { total } from "./amounts.js";
 import { button, card, counted, hint, link, question, title } from "./controls.js";
 import { ask, isCashier, isIncomplete, read, readAll, readMerged, refresh } from "./session.js";
 import { readShops } from "./shop.js";
@@ -15,9 +14,6 @@ import { dayMs, when } from "./zones.js";
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Hall} Hall
  */
-
-/** An older node has no totals, and a stadium's orders are too many to read for a list. */
-const summedSeatsMax = 5_000;
 
 /** A show stays current for a day after it began or ended, for the work of the morning after. */
 const yesterday = () => new Date(Date.now() - dayMs).toISOString();
@@ -48,27 +44,15 @@ export const showsBeside = (id, signal, query, countMax = Infinity) => readAll(
  */
 export const playOf = (show) => `${show.venue_id}/${show.name}`;
 
-/**
- * @param {string} event @param {number | undefined} booked @param {number} seatCount
- * @param {AbortSignal} signal
- */
-async function sumOfOrders(event, booked, seatCount, signal) {
-  if ((booked ?? seatCount) > summedSeatsMax) return { sold: booked, revenue: undefined };
-  /** @type {import("./types.js").Order[]} */
-  const orders = await readAll(`/events/${event}/orders`, signal, { status: "confirmed" });
-  const seats = orders.flatMap((order) => order.seats);
-  return { sold: seats.length, revenue: total(seats) };
-}
-
-/** @param {Show} show @param {number} seatCount @param {AbortSignal} signal */
-async function salesOf(show, seatCount, signal) {
+/** @param {Show} show @param {AbortSignal} signal */
+async function salesOf(show, signal) {
   const { event_id: id } = show;
   // The badge of a show that is over doesn't depend on its seats.
   const map = isOver(show) || isPast(show) ? undefined
     : await read(`/events/${id}/seatmap`, signal, { include: "availability" });
   const counts = map?.availability.counts;
   const { sold, revenue } = counts?.booked === 0 ? { sold: 0, revenue: 0 }
-    : await readTotals(id, signal) ?? await sumOfOrders(id, counts?.booked, seatCount, signal);
+    : await readTotals(id, signal);
   return {
     sold, revenue,
     freeCount: counts && counts.available + counts.held,
@@ -84,11 +68,10 @@ function dateLine(show, seatCount, signal) {
   const [sales, state] = [make("span.sold"), make("span.state-of", {}, badge(show))];
   const date = when(show.starts_at, show.time_zone);
   async function load() {
-    const { sold, revenue, ...stock } = await salesOf(show, seatCount, signal);
+    const { sold, revenue, ...stock } = await salesOf(show, signal);
     fill(state, badge(show, stock));
-    if (sold === undefined) return;
     fill(sales, make("span", {}, `${number(sold)} of ${number(seatCount)} sold`),
-      revenue !== undefined && make("strong", {}, money(revenue, show.currency)),
+      make("strong", {}, money(revenue, show.currency)),
       make("progress", { max: seatCount, value: sold, ariaHidden: "true" }));
   }
   const sells = show.status === "on_sale" && !isPast(show);

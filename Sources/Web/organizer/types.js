@@ -18,11 +18,11 @@
  * @property {string} currency
  * @property {Prices} prices
  * @property {TicketType[]} ticket_types
- * @property {import("../buyer/signs.js").Category[]} [price_categories] an older node has none
+ * @property {import("../buyer/signs.js").Category[]} price_categories
  * @property {{min: number, default: number, max: number}} hold_ttl_seconds
  * @property {number | null} max_seats_per_user
  * @property {"on_sale" | "paused" | "ended" | "cancelled"} status
- * @property {string | null} [cancel_at] an older node leaves it out
+ * @property {string | null} cancel_at
  * @property {boolean} listed
  * @property {boolean} waiting_room
  * @property {{due: number, done: number}} [refunds]
@@ -118,7 +118,7 @@
  * @property {"provider" | "balance" | "review" | "payout" | "dispute"} waits_for
  * @property {string} provider
  * @property {string | null} method
- * @property {string} [user_id] the creditor's, like `holder`. An older node leaves both out
+ * @property {string} user_id the creditor's, like `holder`
  * @property {Order["holder"]} [holder]
  * @property {boolean} [former_holder]
  * @property {string} [payout_reference] of the payout that is pending

@@ -1,12 +1,9 @@
 """Buyers and tills pay the amount that the page has shown, or nothing."""
 
-import json
 
 import pytest
 from buyers_page import basket, choose, open_event, see_ticket
-from cluster import wait_until
 from controls import enter, press, see
-from node_configs import found_at_level_11
 from organizers_page import sign_in
 from playhouse import TYPES, Theatre
 from playwright.sync_api import expect
@@ -129,44 +126,3 @@ def test_a_till_does_not_reserve_at_a_price_that_it_has_not_shown(browser, clust
         assert charged(cluster, event) == []
         press(page, "Reserve seats")
         see(page, "Reserved. 1 seat · £30 to pay")
-
-
-def pass_to_old_leader(route):
-    """Under another name, the field is as unknown to this leader as it is to a released one."""
-    body = route.request.post_data.replace("expected_amount", "unknown_amount")
-    answer = route.fetch(post_data=body)
-    route.fulfill(response=answer, body=answer.text().replace("unknown_amount", "expected_amount"))
-
-
-@pytest.mark.slow_except("old leader")
-@pytest.mark.parametrize("obstacle", ["old leader", "level 11"])
-def test_the_pages_sell_while_the_cluster_refuses_the_amount(
-        browser, cluster, start_cluster, obstacle):
-    if obstacle == "level 11":
-        cluster = found_at_level_11(start_cluster(node_count=1))
-
-    def watch(page):
-        commits = []
-        page.on("response", lambda one: one.url.endswith("/commit") and commits.append(
-            (json.loads(one.request.post_data).get("expected_amount"), one.status == 400)))
-        if obstacle == "old leader":
-            page.route("**/commit", pass_to_old_leader)
-        return commits
-
-    with open_event(browser, cluster, make_event(cluster), refusals=[400]) as page:
-        commits = watch(page)
-        hold_for_child(page)
-        basket(page).locator("#tok_3ds").check()
-        press(page, "Pay €25")
-        bank = page.get_by_role("link", name="Approve payment").get_attribute("href")
-        wait_until(lambda: page.evaluate("1") and commits[2:], "the page to ask again")
-        page.request.get(bank)
-        see_ticket(page, 1)
-        assert commits[0] == (2500, True) and set(commits[1:]) == {(None, False)}
-    theatre = Theatre(cluster)
-    with open_till(browser, theatre, theatre.add_show(), [400, 404]) as page:
-        commits = watch(page)
-        choose_at_till(page, theatre)
-        press(page, "Sell tickets")
-        see(page, "Sold. 1 ticket · £24")
-        assert commits == [(2400, True), (None, False)]

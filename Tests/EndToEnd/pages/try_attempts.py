@@ -14,7 +14,7 @@ CALL = """async ([method, path, options]) => {
   return call(method, path, options).then(
     ({ status }) => status, (error) => error.code ?? error.constructor.name);
 }"""
-OLD_HEADERS = "Content-Type, Idempotency-Key, Prefer"
+ALLOWED_HEADERS = "Content-Type, Idempotency-Key, Prefer, Holdfast-Call"
 LOST = {"Holdfast_Lost_Attempt": "true"}
 DONE, UNKNOWN, NO_LEADER = (200, ""), (504, "outcome_unknown"), (503, "no_leader")
 RATE_LIMITED, IN_PROGRESS = (429, "rate_limited"), (409, "idempotency_in_progress")
@@ -27,12 +27,13 @@ class Nodes:
 
     def __init__(self, stack):
         self.scripts, self.ids, self.unanswered = {}, {}, Unanswered()
-        self.is_frozen, self.allowed_headers = False, f"{OLD_HEADERS}, Holdfast-Call"
+        self.is_frozen, self.paths = False, set()
         self.urls = [stack.enter_context(Server(functools.partial(self.serve, name))).url
                      for name in "AB"]
 
     def serve(self, name, request, connection):
         write, step = f"{request.method} {request.path}", DONE
+        self.paths.add(request.path)
         if write in self.scripts:
             self.unanswered.count_overlaps()
             self.ids[write].append(request.headers.get("holdfast-call", ""))
@@ -53,7 +54,7 @@ class Nodes:
 
     def reply(self, status, code, headers=None):
         return answer(status, {"code": code}, Access_Control_Allow_Origin="*",
-                      Access_Control_Allow_Headers=self.allowed_headers, **headers or {})
+                      Access_Control_Allow_Headers=ALLOWED_HEADERS, **headers or {})
 
     def play(self, writes, *script, **options):
         """Makes the calls at once. Returns how each has ended."""
@@ -84,13 +85,11 @@ def test_all_attempts_of_every_write_but_a_hold_have_one_id(nodes):
     assert len({ids[0] for ids in nodes.ids.values()}) == len(nodes.ids)
 
 
-@pytest.mark.parametrize("is_old", [False, True])
-def test_a_write_closes_its_attempt_and_names_its_call_if_the_next_node_allows_it(nodes, is_old):
-    if is_old:
-        nodes.allowed_headers = OLD_HEADERS
+def test_a_write_closes_its_attempt_and_names_its_call_at_once_at_another_origin(nodes):
     ending, (first, second) = nodes.cancel(FREEZE, DONE, idempotencyKey="k")
     assert not nodes.unanswered.overlap_count
-    assert ending == 200 and first and second == ("" if is_old else first)
+    assert ending == 200 and first and second == first
+    assert "/groups" not in nodes.paths
 
 
 def test_a_page_never_says_that_nothing_was_done_after_a_lost_attempt(nodes):

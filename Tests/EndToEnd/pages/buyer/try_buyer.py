@@ -159,23 +159,6 @@ def lose_answer(browser, cluster):
         assert counts["availability"]["counts"]["held"] == 2, counts["availability"]["counts"]
 
 
-def read_older_event(browser, cluster):
-    """A node that is not updated yet answers without the fields that came later."""
-    event = cluster.make_event("Older", HALL, PRICES)
-
-    def shorten(route):
-        document = route.fetch().json()
-        for field in ("off_sale_at", "status", "listed", "waiting_room"):
-            del document[field]
-        route.fulfill(json=document)
-
-    with visit(browser, cluster.url, refusals=[NO_ROOM]) as page:
-        page.route(f"**/events/{event}", shorten)
-        page.goto(f"{cluster.url}/#event/{event}")
-        choose(page, 1)
-        page.get_by_role("button", name="Reserve 1 seat · €45").wait_for()
-
-
 def pay_badly(browser, cluster):
     """Declined, then a slow one across a reload; and a bank that asks."""
     event = cluster.make_event("Cards", HALL, PRICES)
@@ -371,7 +354,6 @@ test_a_click_on_the_map_chooses_a_seat = buy_on_map
 test_a_pinch_zooms_and_a_tap_chooses_a_seat = choose_by_finger
 test_the_best_seats_are_reserved_by_keyboard = buy_best
 test_a_hold_whose_answer_is_lost_is_made_once = pytest.mark.slow(lose_answer)
-test_an_event_from_an_older_node_can_be_sold = pytest.mark.slow(read_older_event)
 test_declined_slow_and_approved_payments_are_explained = pay_badly
 test_seats_can_be_chosen_before_the_sale_starts = pytest.mark.slow(await_sale)
 test_sold_out_paused_and_cancelled_events_offer_no_seats = come_too_late

@@ -87,12 +87,7 @@ def test_refunded_cancelled_and_expired_tickets_lose_their_codes(browser, cluste
         page.goto(f"{cluster.url}/#order/{kept}")
         see_after_a_while(0, "Cancelled")
 
-        # Older nodes send no codes.
-        answer = cluster.ask("GET", f"/orders/{last}")
-        page.route(f"**/orders/{last}", times=1, handler=lambda route: route.fulfill(
-            json={name: value for name, value in answer.items() if name != "tickets"}))
         page.goto(f"{cluster.url}/#order/{last}")
-        expect(page.locator(".stub")).to_contain_text(f"at the entrance.{answer['number']}")
         see_after_a_while(1)
         cluster.ask("PATCH", f"/events/{event}", {"status": "cancelled"})
         see_after_a_while(0, re.compile("Cancelled|Refunded"))

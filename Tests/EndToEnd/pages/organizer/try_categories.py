@@ -197,29 +197,6 @@ def test_a_seat_list_gives_a_new_show_its_prices_and_categories(till, theatre, s
 
 
 @pytest.mark.slow
-def test_an_older_node_saves_shows_and_the_page_says_what_it_lacks(till, theatre):
-    def as_older_node(route):
-        for name in {"event", "price_categories"} & set(route.request.post_data_json or ()):
-            problem = {"code": "invalid_field", "errors": [{"field": name, "message": "unknown"}]}
-            return route.fulfill(status=422, json=problem)
-        return route.continue_()
-
-    page = till(f"new/{theatre.hall}", key=theatre.key)
-    for path in ("**/seating-plans", "**/events"):
-        page.route(path, as_older_node)
-    enter(page, Name="Old", Starts="2031-04-04T19:30", Stalls="24", Circle="24")
-    upload(page, ["Section,Row,Seat,Price", "Stalls,A,1,20"])
-    see(page, "once all servers are upgraded")
-    press(page, "Add a category")
-    enter(page, Name_of_the_category="Standard", Price_of_its_seats="24")
-    press(page, "Save as draft")
-    expect(page.locator("p.alert", has_text="once all servers are upgraded")).to_be_visible()
-    press(page, "Remove")
-    press(page, "Save as draft")
-    see(page, "is saved")
-
-
-@pytest.mark.slow
 def test_correcting_a_mistyped_price_moves_only_the_categorys_seats(page, theatre):
     theatre.open(page, f"show/{premium_show(theatre)}/details")
     for price in ("24", "42"):

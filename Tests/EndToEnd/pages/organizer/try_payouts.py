@@ -79,12 +79,6 @@ def test_a_refund_from_the_dashboard_is_recorded_with_the_payments_method(page, 
 def test_a_payment_that_was_recorded_twice_is_settled_without_paying(page, sale):
     find(page, sale.report_charge_with_another_key())
     see(page, "choose “It was the same money”")
-    # The page must not take this refusal for that of a cluster that doesn't know `method` yet.
-    refusal = {"code": "invalid_field", "errors": [{"field": "method", "message": "is refused"}]}
-    page.route("**/refunded", lambda route: route.fulfill(status=422, json=refusal), times=1)
-    settle(page, "It was the same money")
-    see(page, "Pay nothing.")
-    assert last_row(sale.cluster)[0] == "payment"
     settle(page, "It was the same money")
     see(page, "Recorded. Pay nothing.")
     see(page, "Paid out · Recorded twice")

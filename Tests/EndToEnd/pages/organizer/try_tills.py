@@ -1,6 +1,5 @@
 """Several tills change reservations and pay refunds out, and no slip gives anything away."""
 
-import json
 import uuid
 
 import organizers_page
@@ -8,11 +7,9 @@ import pytest
 from buyers_page import choose
 from cluster import wait_until
 from controls import enter, follow, press, see
-from node_configs import found_at_level_11
-from organizers_page import COUNT_CLICKS, check, look, outage, sign_in
-from playhouse import SCHOOL, TYPES, Theatre, cashier, ledger, orders
+from organizers_page import COUNT_CLICKS, check, look, outage
+from playhouse import SCHOOL, TYPES, cashier, ledger, orders
 from playwright.sync_api import expect
-from visit import visit
 
 SIXTY = [f"STALLS-{row}-{seat}" for row in "CDE" for seat in range(1, 21)]
 
@@ -261,25 +258,7 @@ def test_a_duplicated_tab_does_not_tell_a_cashier_to_pay_again(till, theatre):
 
 
 @pytest.mark.slow
-def test_another_tills_payout_is_not_taken_for_an_unfinished_one_during_an_upgrade(till, theatre):
-    page, order = begin_payout(till, theatre)
-    with outage(page, "**/refunded", arrives=False):
-        press(page, "Record the payout")
-        see(page, "Holdfast isn’t answering")
-    page.reload()
-    refund = now(theatre, order)["open_refunds"][0]["refund_id"]
-    theatre.cluster.client(key=cashier(theatre, "Cas")).call(
-        "POST", f"/payments/{refund}/refunded", {"reference": "box office: cash"})
-    refusal = {"errors": [{"field": "method"}]}
-    page.route("**/refunded", lambda route: route.fulfill(status=422, json=refusal)
-               if "method" in route.request.post_data_json else route.continue_())
-    press(page, "Try again")
-    see(page, "it may be another till’s")
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("is_upgraded", [True, False])
-def test_a_till_with_an_older_list_never_pays_its_amount(till, theatre, is_upgraded):
+def test_a_till_with_an_older_list_never_pays_its_amount(till, theatre):
     order = book(theatre, theatre.add_show(), "Ann", front(1), "cash")
     theatre.ask("POST", f"/orders/{order['order_id']}/cancel")
     page = till("refunds")
@@ -287,15 +266,11 @@ def test_a_till_with_an_older_list_never_pays_its_amount(till, theatre, is_upgra
     owed["data"][0]["amount"] = older["open_refunds"][0]["amount"] = 4000
     page.route("**/ledger/owed*", lambda route: route.fulfill(json=owed))
     page.route("**/orders/*", lambda route: route.fulfill(json=older))
-    refusal = {"errors": [{"field": "expected_amount"}]}
-    page.route("**/refunded", lambda route: route.fulfill(status=422, json=refusal)
-               if "expected_amount" in route.request.post_data_json and not is_upgraded
-               else route.continue_())
     page.reload()
     press(page, "Pay out")
     press(page, "Record the payout")
-    see(page, "Pay nothing." if is_upgraded else "Pay £24 instead of £40 to Ann")
-    assert sum(row[2] for row in ledger(theatre)) == (2400 if is_upgraded else 0)
+    see(page, "Pay nothing.")
+    assert sum(row[2] for row in ledger(theatre)) == 2400
 
 
 @pytest.mark.slow
@@ -430,29 +405,3 @@ def test_an_orders_money_names_a_dispute_that_was_won(till, theatre):
     office.route("**/events/*/payments?*", add_dispute)
     theatre.open(office, f"order/{order}")
     expect(office.get_by_role("row", name="Dispute won")).to_contain_text("£9")
-
-
-@pytest.mark.slow
-def test_a_till_takes_money_and_pays_it_out_at_level_11(browser, start_cluster):
-    old = Theatre(found_at_level_11(start_cluster(node_count=1)))
-    order, bodies = book(old, old.add_show(), "Ann", front(1, 2)), []
-    with visit(browser, f"{old.cluster.url}/organize#{path(order)}",
-               refusals=[400, 404, 409]) as page:
-        page.on("request", lambda one: "/payments/" in one.url and bodies.append(
-            sorted(json.loads(one.post_data))))
-        sign_in(page, old.key)
-        follow(page, "Change seats")
-        choose(page, 2)
-        press(page, "Save changes")
-        see(page, "once all servers are upgraded")
-        follow(page, "Go back")
-        for action in ("Mark as paid", "Refund selected seats", "Refund", "Pay out"):
-            press(page, action)
-        page.get_by_label("Paid out by").select_option("transfer")
-        press(page, "Record the payout")
-        see(page, "Now pay £48 to Ann (Bank transfer).")
-    # The page repeats each report without the field that the old cluster has refused.
-    assert bodies == [
-        ["expected_amount", "method", "reference", "status"], ["method", "reference", "status"],
-        ["expected_amount", "method", "reference"], ["method", "reference"], ["reference"]]
-    assert [row[1:] for row in ledger(old)] == [("cash", 4800), ("transfer", -4800)]
