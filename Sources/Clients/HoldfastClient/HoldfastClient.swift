@@ -15,13 +15,13 @@ public struct HoldfastClient: Sendable {
     let nodes: [URL]
     let key: String?
     let timeLimit: Duration
-    var isStrict: Bool
     let time: ClientClock
     let roundTrip: RoundTrip
     /// Nil if no node is ever probed.
     let silence: Silence?
 
-    /// Logs which fields the cluster has ignored. By default, it writes to standard error.
+    /// Logs the cluster's warnings, as after a second charge. By default, it writes to standard
+    /// error.
     public var onWarning: @Sendable (String) -> Void = {
         try? FileHandle.standardError.write(contentsOf: Data("\($0)\n".utf8))
     }
@@ -35,8 +35,7 @@ public struct HoldfastClient: Sendable {
     ///   - others: further nodes, in case that one is down.
     ///   - key: an API key or a buyer's token, for calls that need one.
     ///   - timeLimit: how long a call may take, including retries.
-    ///   - strict: makes the cluster refuse the fields that it would otherwise ignore, such as a
-    ///     holder whose email address is malformed.
+    ///   - strict: has no effect, because the cluster always refuses unknown and invalid fields.
     public init(
         node: URL, others: [URL] = [], key: String? = nil, timeLimit: Duration = .seconds(30),
         strict: Bool = false
@@ -44,8 +43,8 @@ public struct HoldfastClient: Sendable {
         // Probes skip the limit. If they waited for slow calls, a healthy node would seem silent.
         let silence = Silence(memory: .shared, roundTrip: ConnectionPool.shared.roundTrip)
         self.init(
-            nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
-            silence: silence, roundTrip: LimitedTransport.shared.roundTrip)
+            nodes: [node] + others, key: key, timeLimit: timeLimit, silence: silence,
+            roundTrip: LimitedTransport.shared.roundTrip)
     }
 
     /// Creates a client that sends its requests through your own HTTP client.
@@ -55,18 +54,17 @@ public struct HoldfastClient: Sendable {
     ) {
         let silence = Silence(memory: .shared, roundTrip: transport.roundTrip)
         self.init(
-            nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
-            silence: silence, roundTrip: silence.roundTrip)
+            nodes: [node] + others, key: key, timeLimit: timeLimit, silence: silence,
+            roundTrip: silence.roundTrip)
     }
 
     init(
-        nodes: [URL], key: String?, timeLimit: Duration, strict: Bool = false,
-        time: ClientClock = .system, silence: Silence? = nil, roundTrip: @escaping RoundTrip
+        nodes: [URL], key: String?, timeLimit: Duration, time: ClientClock = .system,
+        silence: Silence? = nil, roundTrip: @escaping RoundTrip
     ) {
         self.nodes = nodes
         self.key = key
         self.timeLimit = timeLimit
-        isStrict = strict
         self.time = time
         self.silence = silence
         self.roundTrip = roundTrip

@@ -900,8 +900,8 @@ class Client:
     Each address of a name in `nodes` counts as a node. All clients of a process share their
     connections, so a new client costs next to nothing.
 
-    `api_key` may be a buyer's token. The logger `holdfast` gets each retry, and each field that the
-    cluster ignores. With `strict`, the cluster refuses such fields instead.
+    `api_key` may be a buyer's token. The logger `holdfast` gets each retry, and each warning of
+    the cluster. `strict` has no effect, because unknown and invalid fields are always refused.
     """
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
@@ -913,7 +913,7 @@ class Client:
             raise ValueError("api_key must be visible ASCII characters, without a line break")
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
         self._silence = _Silence() if clock else _SHARED_SILENCE
-        self._first, self._strict = self._silence.soundest(self._origins), strict
+        self._first = self._silence.soundest(self._origins)
 
     # Before a hold
 
@@ -981,8 +981,6 @@ class Client:
         If the hold doesn't cost `expected_amount`, nothing is charged. The `Problem` then has the
         code `amount_changed`, and the present price in `body["amount"]`.
         """
-        if fields.get("expected_amount") is None:
-            fields.pop("expected_amount", None)  # An older cluster doesn't know the field.
         path, body = _path("reservations", hold_id, "commit"), {**fields, "idempotency_key": key}
         end, request_id = self._clock.now() + self._timeout, _new_request_id()
         headers = {"x-request-id": request_id}
@@ -1099,10 +1097,6 @@ class Client:
         """The groups that exist now."""
         try:
             return list(self.call("GET", "/groups").json["groups"])
-        except Problem as problem:
-            if problem.status != 404:
-                raise
-            return [0]  # The nodes or the edge are older than groups.
         except (Unavailable, OutcomeUnknown):
             # An edge may have asked only group 0.
             end = self._clock.now() + min(self._timeout, PAUSE_SECONDS_MAX)
@@ -1208,10 +1202,9 @@ class Client:
         if not re.fullmatch("/[!-~]*", path):
             raise ValueError("path must begin with / and be percent-encoded")
         content = None if body is None else json.dumps(body).encode()
+        # Without `prefer`, a leader of 0.7.0 would ignore unknown and invalid fields.
         headers = {"accept": "application/json", "content-type": "application/json",
-                   "user-agent": _USER_AGENT, **headers}
-        if self._strict:
-            headers.setdefault("prefer", "handling=strict")
+                   "user-agent": _USER_AGENT, "prefer": "handling=strict", **headers}
         if self._api_key:
             headers["authorization"] = f"Bearer {self._api_key}"
         if not re.fullmatch("[!-~]{1,128}", headers.get("x-request-id", "")):
@@ -1350,7 +1343,7 @@ class AsyncClient:
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
                  timeout: float = 30, strict: bool = False, clock: Clock | None = None) -> None:
-        self._client = _JobClient(nodes, api_key, timeout=timeout, strict=strict, clock=clock)
+        self._client = _JobClient(nodes, api_key, timeout=timeout, clock=clock)
         self._client._clock = clock or _JobClock()
 
     begin_session = _as_coroutine(Client.begin_session)

@@ -347,14 +347,7 @@ class _Seller:
             fields["reference"] = self.sale["reference"]
         if expected is not None:
             fields["expected_amount"] = expected
-        try:
-            order = self.client.buy(part["hold_id"], key=key, **fields)
-        except Problem as problem:
-            # A strict client is refused until all nodes know the field.
-            faults = [fault["field"] for fault in problem.body.get("errors", [])]
-            if expected is None or "expected_amount" not in faults:
-                raise
-            return self.lock_part(number)
+        order = self.client.buy(part["hold_id"], key=key, **fields)
         if order["status"] != "pending":
             # Any key gets a booked hold's order. But `paid` is refused if another key booked it.
             self.client.buy(part["hold_id"], key=key, paid={

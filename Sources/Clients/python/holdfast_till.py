@@ -486,9 +486,7 @@ class _Payer:
         """Returns the amount that the ledger has recorded, or None after a refusal."""
         body = {"reference": reference, "expected_amount": refund["amount"]}
         try:
-            # A strict client would be refused until all nodes know `expected_amount`.
-            answer = self.client.call("POST", f"/payments/{refund['refund_id']}/refunded", body,
-                                      headers={"Prefer": "handling=lenient"})
+            answer = self.client.call("POST", f"/payments/{refund['refund_id']}/refunded", body)
         except Problem as problem:
             if problem.code not in ("not_found", "refund_paid", "amount_changed"):
                 raise

@@ -156,16 +156,14 @@ function earlyRefusals(part?: Part): number[] {
 
 /**
  * A refused key or address says nothing about a part's state, so it is passed on. `also` lists
- * further statuses that fail the part. With `{ evenOfKey: true }`, every refusal does.
+ * further statuses that fail the part.
  */
 export function refusalFails<Result>(
-  part: number, call: Promise<Result>, also: number[] | { evenOfKey?: boolean | undefined } = [],
+  part: number, call: Promise<Result>, also: number[] = [],
 ): Promise<Result> {
-  const alsoFails = (status: number) =>
-    Array.isArray(also) ? also.includes(status) : also.evenOfKey;
   return call.catch((error: unknown) => {
     if (error instanceof Problem && error.code
-      && ([402, 404, 409, 410, 422].includes(error.status) || alsoFails(error.status))) {
+      && ([402, 404, 409, 410, 422].includes(error.status) || also.includes(error.status))) {
       throw new Failure(error.code, part);
     }
     const isPaidByOther = error instanceof Unavailable && error.code === "idempotency_in_progress";
@@ -360,11 +358,7 @@ export class Seller<Saved extends Sale = Sale> {
     const { reference, lock_seconds: seconds } = this.sale;
     const fields = { paying: seconds ? { seconds } : {}, ...reference && { reference } };
     const checked = expected === undefined ? fields : { ...fields, expected_amount: expected };
-    const order = await this.client.buy(hold, key, checked).catch((error: unknown) => {
-      // A strict client is refused until all nodes know the field.
-      if (!isAboutField(error, "expected_amount")) throw error;
-      return this.client.buy(hold, key, fields);
-    });
+    const order = await this.client.buy(hold, key, checked);
     if (order.status !== "pending") {
       // Any key gets a booked hold's order. But `paid` is refused if another key booked it.
       const paid = { method: "none", reference: key, amount: 0, currency: order.currency };

@@ -485,10 +485,8 @@ class Payer {
   async report(refund: SavedRefund, reference: string): Promise<number | undefined> {
     const body = { reference, expected_amount: refund.amount };
     try {
-      // A strict client would be refused until all nodes know `expected_amount`.
       const { json } = await this.client.call<{ amount?: number }>(
-        "POST", `/payments/${refund.refund_id}/refunded`,
-        { body, headers: { prefer: "handling=lenient" } });
+        "POST", `/payments/${refund.refund_id}/refunded`, { body });
       return json.amount ?? refund.amount;
     } catch (error) {
       const refusals = ["not_found", "refund_paid", "amount_changed"];

@@ -929,9 +929,9 @@ export interface Options {
   apiKey?: string | undefined;
   /** Seconds for one call with all its retries. The default is 30. */
   timeout?: number;
-  /** Makes the cluster refuse the fields that it would otherwise ignore. */
+  /** Has no effect, because the cluster always refuses unknown and invalid fields. */
   strict?: boolean;
-  /** Logs which fields the cluster has ignored. The default is `console.warn`. */
+  /** Logs the cluster's warnings, as after a second charge. The default is `console.warn`. */
   onWarning?: (message: string) => unknown;
   /** Logs each retry. By default, those of the level `warn` go to `onWarning`. */
   onRetry?: (retry: Retry) => unknown;
@@ -952,7 +952,6 @@ export class Client {
   readonly #nodes: string[];
   readonly #apiKey: string | undefined;
   readonly #timeout: number;
-  readonly #strict: boolean;
   readonly #clock: Clock;
   readonly #onWarning: (message: string) => unknown;
   readonly #onRetry: (retry: Retry) => unknown;
@@ -961,7 +960,7 @@ export class Client {
 
   constructor(
     nodes: string[],
-    { apiKey, timeout = 30, strict = false, clock = systemClock, onWarning, onRetry }: Options = {},
+    { apiKey, timeout = 30, clock = systemClock, onWarning, onRetry }: Options = {},
   ) {
     this.#nodes = nodes.map(originOf);
     if (!nodes.length || nodes.some((node) => !originOf(node) || new URL(node).pathname !== "/")) {
@@ -972,7 +971,6 @@ export class Client {
     }
     this.#apiKey = apiKey;
     this.#timeout = timeout;
-    this.#strict = strict;
     this.#clock = clock;
     this.#silence = clock === systemClock ? sharedSilence : new Silence();
     this.#first = this.#silence.soundest(this.#nodes);
@@ -1192,8 +1190,6 @@ export class Client {
     try {
       return (await this.call<Body>("GET", "/groups")).json.groups;
     } catch (error) {
-      // The nodes or the edge are older than groups.
-      if (error instanceof Problem && error.status === 404) return [0];
       if (!(error instanceof Unavailable || error instanceof OutcomeUnknown)) throw error;
       // An edge may have asked only group 0.
       const end = this.#clock.now() + Math.min(this.#timeout, pauseSecondsMax);
@@ -1406,7 +1402,8 @@ export class Client {
     for (const name of ["accept", "content-type"]) {
       if (!headers.has(name)) headers.set(name, "application/json");
     }
-    if (this.#strict && !headers.has("prefer")) headers.set("prefer", "handling=strict");
+    // Without this, a leader of 0.7.0 would ignore unknown and invalid fields.
+    if (!headers.has("prefer")) headers.set("prefer", "handling=strict");
     if (this.#apiKey) headers.set("authorization", `Bearer ${this.#apiKey}`);
     if (key !== undefined) {
       // `fetch` sends each character of a header as one byte, and Holdfast reads UTF-8.
@@ -1457,7 +1454,7 @@ export class Client {
     });
     const cancelAlarm = this.#clock.alarm(seconds, () => control.abort());
     try {
-      const attempt = await withCallId({ ...init, signal: control.signal }, callId, node);
+      const attempt = withCallId({ ...init, signal: control.signal }, callId);
       const response = await fetch(url, sentOnlyOnce(attempt));
       const { status, headers } = response;
       const content = new Uint8Array(await response.arrayBuffer());
@@ -1485,6 +1482,7 @@ export class Client {
 function sentOnlyOnce(request: RequestInit): RequestInit {
   if (["GET", "HEAD"].includes(request.method ?? "")) return request;
   // Bun repeats nothing on a new connection, and Deno can't repeat a stream.
+  /* global globalThis */
   if ("Bun" in globalThis) return { ...request, keepalive: false };
   if (!("Deno" in globalThis)) return request;
   return { ...request, body: new Blob([`${request.body ?? ""}`]).stream() };
@@ -1547,16 +1545,8 @@ function summaryOf(answer: Answer): string {
 }
 
 /** Gives a write its id. The leader carries out only one of the attempts that share an id. */
-async function withCallId(request: RequestInit, id: string, node: string): Promise<RequestInit> {
+function withCallId(request: RequestInit, id: string): RequestInit {
   if (["GET", "HEAD"].includes(request.method ?? "")) return request;
-  /* global globalThis */
-  const pageOrigin = (globalThis as { location?: { origin: string } }).location?.origin ?? node;
-  // Nodes of 0.4.0 don't allow the header from another origin, and a browser reports that like a
-  // lost answer. So a read finds out first.
-  const probe = { headers: { "holdfast-call": id }, signal: request.signal ?? null };
-  const isAllowed = pageOrigin === node
-    || await fetch(`${node}/groups`, { ...probe, cache: "no-store" }).then(() => true, () => false);
-  if (!isAllowed) return request;
   const headers = new Headers(request.headers);
   headers.set("holdfast-call", id);
   return { ...request, headers };

@@ -110,5 +110,5 @@ func anAttemptWithLessThanASecondStillWaitsForItsAnswer(_ transport: any Holdfas
 func anAttemptGetsTenSecondsBeyondTheWaitThatItAsksFor(wait: String?, seconds: Double) throws {
     let call = Call("GET", ["changes"], query: ["wait_seconds": wait])
     let node = try #require(URL(string: "http://a:1"))
-    #expect(try call.request(to: node, key: nil, isStrict: false).timeout == .seconds(seconds))
+    #expect(try call.request(to: node, key: nil).timeout == .seconds(seconds))
 }

@@ -15,10 +15,10 @@ private final class Script: Sendable {
 
     var requests: [HoldfastRequest] { state.withLock { $0.requests } }
 
-    func client(timeLimit: Duration = .seconds(30), strict: Bool = false) -> HoldfastClient {
+    func client(timeLimit: Duration = .seconds(30)) -> HoldfastClient {
         HoldfastClient(
             nodes: ["http://a:1", "http://b:2/"].compactMap { URL(string: $0) }, key: "k-1",
-            timeLimit: timeLimit, strict: strict,
+            timeLimit: timeLimit,
             time: ClientClock(
                 now: { self.now.withLock { $0 } },
                 wait: { pause in self.now.withLock { $0 += pause } })
@@ -40,12 +40,17 @@ private let hold = #"""
      "expires_at": "2026-11-22T19:49:53.139Z", "revision": 7}
     """#
 
-@Test(arguments: [false, true])
-func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
+@Test func everyRequestPrefersStrictHandling() async throws {
     let script = Script([answer(201, hold)])
-    _ = try await script.client(strict: strict).hold(["A-1"], of: "evt_1", for: "u", key: "k")
-    let preference = script.requests.first?.headers["Prefer"]
-    #expect(preference == (strict ? "handling=strict" : nil))
+    _ = try await script.client().hold(["A-1"], of: "evt_1", for: "u", key: "k")
+    #expect(script.requests.first?.headers["Prefer"] == "handling=strict")
+}
+
+@Test func listingAllEventsSendsNoEmptyFilter() async throws {
+    let script = Script([answer(200, #"{"groups": [0]}"#), answer(200, #"{"data": []}"#)])
+    _ = try await script.client().events()
+    let request = try #require(script.requests.last)
+    #expect(request.url.path == "/events" && request.url.query?.contains("q=") != true)
 }
 
 @Test func aHoldIsRepeatedUnchangedUntilItIsAnswered() async throws {
@@ -97,12 +102,12 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
 
 @Test func aWarningIsLoggedWithoutTheHoldsID() async throws {
     var warned = answer(200, hold)
-    warned.warning = "ignored field"
+    warned.warning = "second charge"
     let lines = Mutex([String]())
     var client = Script([warned]).client()
     client.onWarning = { line in lines.withLock { $0.append(line) } }
     _ = try await client.change("hold_1", fields: ChangeFields(), key: "k")
-    #expect(lines.withLock { $0 } == ["Holdfast: PATCH /reservations/{id}: ignored field"])
+    #expect(lines.withLock { $0 } == ["Holdfast: PATCH /reservations/{id}: second charge"])
 }
 
 @Test func erasureGoesOnAfterAGroupFails() async throws {

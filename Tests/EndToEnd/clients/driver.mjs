@@ -1,6 +1,5 @@
 // Makes the calls that arrive on standard input with the compiled holdfast.ts, whose folder is the
 // argument. support/remote.py has the protocol.
-/* global globalThis */
 import { createInterface } from "node:readline";
 
 const holdfast = await import(`${process.argv[2]}/holdfast.js`);
@@ -65,10 +64,6 @@ async function perform(name, call, values) {
     } catch (error) {
       throw Object.assign(error, { pages });
     }
-  }
-  if (call === "moveToPage") {
-    globalThis.location = values[0] ? new URL(values[0]) : undefined;
-    return null;
   }
   const [till, [sale, flag]] = [tillOf(client), values];
   if (call === "sellBasket") return baskets.sellBasket(client, till, sale, { giveUp: flag });

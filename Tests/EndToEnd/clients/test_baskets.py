@@ -233,21 +233,8 @@ def test_a_basket_that_was_begun_in_the_callers_order_is_finished(shop):
     assert (sale["step"], shop.taken()) == ("sold", ["B", "B"])
 
 
-def forget_expected_amounts(shop):
-    """Under another name, the field is as unknown to the nodes as it is to released ones."""
-    names, perform = (b"expected_amount", b"unheard_of_name"), shop.perform
-
-    def rename(request):
-        if not request.path.endswith("/commit"):
-            return perform(request)
-        return perform(request._replace(body=request.body.replace(*names))).replace(*names[::-1])
-
-    shop.perform = rename
-
-
-@pytest.mark.parametrize("is_old", [False, True], ids=["current", "old"])
 @pytest.mark.parametrize("change", [None, "holding", "locking"])
-def test_a_basket_is_charged_only_at_the_expected_amount(shop, change, is_old):
+def test_a_basket_is_charged_only_at_the_expected_amount(shop, change):
     def add_seat(_):
         shop.site.ask("PATCH", f"/reservations/{holds[1]}", {"add_seat_ids": ["S-A-2"]})
 
@@ -256,8 +243,6 @@ def test_a_basket_is_charged_only_at_the_expected_amount(shop, change, is_old):
     if change == "locking":  # The sale has read the hold's price by then.
         shop.basket["parts"] = [{"hold_id": hold} for hold in holds]
     shop.before = {change: add_seat}
-    if is_old:
-        forget_expected_amounts(shop)
     sale = shop.sell()["result"]
     if change:
         expect(sale, step="undone", failure="amount_changed", failed_part=1, owed=0)

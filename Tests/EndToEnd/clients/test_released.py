@@ -23,8 +23,6 @@ def copies(request, release, tmp_path_factory):
                  *PROGRAMS.glob("*.*"), *release.glob("Tests/EndToEnd/clients/driver.*")]:
         shutil.copy(file, folder / file.name.removesuffix(".txt"))
     (folder / "package.json").write_text('{"type": "module"}')
-    if request.param == "released":  # 0.6.0 lacks the arguments of 0.5.0.
-        (folder / "refusals.ts").unlink()
     require("node", "nodejs")
     run(require("tsc", "node-typescript"), "--strict", "--skipLibCheck", "--target", "es2022",
         "--module", "node16", *folder.glob("*.ts"), cwd=folder,
@@ -46,12 +44,6 @@ def test_released_programs_construct_and_subclass_the_types(copies):
     for command in ([sys.executable, "fake_shop.py"], ["node", "fake-shop.js"]):
         assert run(*command, cwd=copies).split() == [
             "held", "confirmed", "taken", "taken", "/events/e/reservations", "/orders/o/cancel"]
-
-
-@pytest.mark.parametrize("copies", ["current"], indirect=True)
-def test_refusal_fails_takes_the_arguments_of_both_releases(copies):
-    assert run("node", "refusals.js", cwd=copies).splitlines() == [
-        "- - 409", "- - 409", "- - 409", "401 403 409", "- 403 409"]
 
 
 def test_released_programs_make_every_call(driver, cluster):

@@ -82,20 +82,6 @@ def test_an_attempt_that_the_edge_lost_counts_as_lost(stage):
         expect(stage.play(first, NO_LEADER, call=CANCELLING, timeout=3), error="OutcomeUnknown")
 
 
-@pytest.mark.parametrize("driver", ["typescript"], indirect=True)
-@pytest.mark.parametrize("is_allowed", [True, False])
-def test_a_browser_sends_the_id_to_another_origin_if_that_allows_it(stage, is_allowed):
-    page = Client(stage.driver, [stage.urls["A"]], None)
-    page.do("moveToPage", stage.urls["A"])
-    stage.allows_call_id = is_allowed
-    try:
-        stage.play(UNKNOWN, BOOKED, call=CANCELLING)
-    finally:
-        stage.allows_call_id = True
-        page.do("moveToPage", None)
-    assert [bool(one) for one in stage.call_ids()] == [True, is_allowed]
-
-
 def test_python_drops_the_unsent_rest_of_an_abandoned_attempt():
     """The node's tiny buffer keeps most of the request in the client's kernel."""
     with socket.socket() as node:
@@ -189,10 +175,10 @@ def test_the_api_key_stays_with_the_listed_nodes(stage):
     expect(stage.play(HELD, call=("call", "GET", path, {})), error="Misuse", asked="")
 
 
-def test_only_a_strict_client_prefers_strict_handling(stage):
-    for strict, preference in [(False, None), (True, "handling=strict")]:
+def test_a_client_prefers_strict_handling_whatever_its_option_says(stage):
+    for strict in (False, True):
         expect(stage.play(HELD, strict=strict), result=HOLD)
-        assert stage.requests[-1].headers.get("prefer") == preference, stage.requests
+        assert stage.requests[-1].headers.get("prefer") == "handling=strict", stage.requests
 
 
 def test_mistakes_are_not_retried(stage):

@@ -36,7 +36,7 @@ def test_a_session_holds_without_a_user_id(connect, site):
 def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, site):
     event, user, shop = site.show(1), f"zoë?/{uuid.uuid4()}", connect(SELLER_KEY)
     claims = {"kid": "shop-1", "user_id": user}
-    buyer = connect(shop.do("signToken", TOKEN_SECRET, claims), strict=True)
+    buyer = connect(shop.do("signToken", TOKEN_SECRET, claims))
     hold = buyer.do("hold", event, "k", SEAT | {"holder": {"name": "Zoë", "language": "de"}})
     assert buyer.do("liveHolds", event) == [buyer.do("readHold", hold["hold_id"])] == [hold]
     assert shop.do("liveHolds", event, user) == connect(site.key).do("liveHolds", event) == [hold]
@@ -60,29 +60,34 @@ def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, si
 
 
 def test_a_commit_with_another_expected_amount_learns_the_present_one(connect, site):
-    shop, hold = connect(SELLER_KEY, strict=True), site.hold(site.show(0), "S-A-1")
+    shop, hold = connect(SELLER_KEY), site.hold(site.show(0), "S-A-1")
     card = {"payment_token": "tok_visa"}
     refusal = shop.attempt("buy", hold, "k", card | {"expected_amount": PRICE - 1})
     expect(refusal["body"], code="amount_changed", amount=PRICE, currency="EUR")
     expect(shop.do("buy", hold, "k", card | {"expected_amount": PRICE}), status="confirmed")
 
 
-def test_an_ignored_field_is_logged_without_secrets_and_the_call_succeeds(connect, site):
-    shop, holder = connect(SELLER_KEY), {"holder": {"name": "X", "email": "a@example,org"}}
-    held = shop.attempt("hold", site.show(0), "k", SEAT | holder | {"user_id": "x"})
-    [warning] = held["warnings"]
-    assert warning.startswith("Holdfast: POST /events/{id}/reservations: ignored field")
-    expect(held["result"], holder={"name": "X"})
-    hold = held["result"]["hold_id"]
-    [warning] = shop.attempt("change", hold, "c", {"reference": "r", "cart": 1})["warnings"]
-    assert warning == 'Holdfast: PATCH /reservations/{id}: unknown field "cart"'
-    expect(shop.attempt("release", hold), warnings=[])
+def test_an_invalid_or_unknown_field_is_refused_by_default(connect, site):
+    shop = connect(SELLER_KEY)
+    for slip in ({"holder": {"name": "X", "email": "a@example,org"}}, {"cart": 1}):
+        expect(shop.attempt("hold", site.show(0), "k", SEAT | slip | {"user_id": "x"}),
+               error="Problem", code="invalid_field")
+
+
+def test_a_second_charge_is_logged_without_secrets_and_the_call_succeeds(connect, site):
+    shop = connect(SELLER_KEY)
+    payment = shop.do("buy", site.hold(site.show(0), "S-A-1"), "k", {"paying": {}})["payment_id"]
+    expect(shop.attempt("reportPayment", payment, "succeeded", "ch_1"), warnings=[])
+    second = shop.attempt("reportPayment", payment, "succeeded", "ch_2")
+    [warning] = second["warnings"]
+    assert warning.startswith("Holdfast: POST /payments/{id}: ") and '"ch_1"' in warning
+    expect(second["result"], status="confirmed")
 
 
 def test_a_buyer_passes_the_waiting_room_and_shows_on_the_map(connect, site):
     event = site.show(1)
     site.ask("PUT", f"/events/{event}/queue", {"state": "paused"})
-    buyer = connect(connect(None).do("beginSession")["token"], strict=True)
+    buyer = connect(connect(None).do("beginSession")["token"])
     expect(buyer.do("event", event), waiting_room=True)
     ticket = buyer.do("joinQueue", event)["ticket"]
     expect(connect(SELLER_KEY).do("joinQueue", event, "ben"), state="waiting", number=2)
@@ -99,7 +104,7 @@ def test_a_buyer_passes_the_waiting_room_and_shows_on_the_map(connect, site):
 
 
 def test_own_payments_and_payouts_reach_the_ledger_in_order_over_all_groups(connect, site):
-    shop, office = connect(SELLER_KEY, strict=True), connect(site.key)
+    shop, office = connect(SELLER_KEY), connect(site.key)
     events = [site.show(0), site.show(1)]
     for event in events:
         hold = site.hold(event, "S-A-1")
@@ -121,7 +126,7 @@ def test_own_payments_and_payouts_reach_the_ledger_in_order_over_all_groups(conn
 
 
 def test_a_second_charge_its_payouts_and_its_dispute_are_reported(connect, site):
-    shop = connect(SELLER_KEY, strict=True)
+    shop = connect(SELLER_KEY)
     payment = shop.do("buy", site.hold(site.show(1), "S-A-1"), "k", {"paying": {}})["payment_id"]
     for charge in ("ch_1", "ch_2"):
         order = shop.do("reportPayment", payment, "succeeded", charge, "card", PRICE,
@@ -136,7 +141,7 @@ def test_a_second_charge_its_payouts_and_its_dispute_are_reported(connect, site)
 
 
 def test_a_reissued_ticket_admits_once_and_the_old_one_never(connect, site):
-    event, office = site.show(1), connect(site.key, strict=True)
+    event, office = site.show(1), connect(site.key)
     old = site.pay(site.hold(event, "S-A-1"))
     expect(office.do("changeOrder", old["order_id"], {"reference": "R"}), reference="R")
     new = office.do("reissue", old["order_id"], "k", {"holder": {"name": "Bo Müller"}})

@@ -163,14 +163,6 @@ def test_nodes_that_list_no_payment_ids_get_a_clear_error(shop):
     check_refund(shop, "cancelled")
 
 
-def test_a_strict_client_pays_while_the_nodes_ignore_the_expected_amount(shop):
-    cancel(shop, sell(shop))
-    names = b"expected_amount", b"unheard_of_name"
-    shop.forward = lambda request: shop.site.forward(
-        request._replace(body=request.body.replace(*names))).replace(*names[::-1])
-    check_refund(shop, "cancelled")
-
-
 def test_a_used_key_is_refused_for_another_hold(shop):
     sell(shop)
     expect(shop.pay(hold_id=shop.site.hold(shop.event, "S-A-3")), error="Misuse")

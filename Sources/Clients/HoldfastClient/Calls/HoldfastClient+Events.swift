@@ -6,7 +6,8 @@ extension HoldfastClient {
     public func events(named text: String = "", after cursor: String? = nil) async throws
         -> EventPage
     {
-        let call = Call("GET", ["events"], query: ["q": text, "cursor": cursor])
+        let call = Call(
+            "GET", ["events"], query: ["q": text.isEmpty ? nil : text, "cursor": cursor])
         return EventPage(merging: try await inEachGroup { try await document(call.to(group: $0)) })
     }
 

@@ -33,13 +33,8 @@ extension HoldfastClient {
     }
 
     /// Gives money back without cancelling a seat.
-    public func refund(_ order: String, amount: Int64, key: String) async throws -> Order {
-        try await document(
-            Call("POST", ["orders", order, "refunds"], ["amount": amount], key: key))
-    }
-
-    /// Gives money back from one of the order's payments, instead of from the newest.
-    public func refund(_ order: String, amount: Int64, paymentID: String, key: String)
+    /// - Parameter paymentID: the payment that the money comes from. Nil takes the newest.
+    public func refund(_ order: String, amount: Int64, paymentID: String? = nil, key: String)
         async throws -> Order
     {
         let body = RefundRequest(amount: amount, paymentID: paymentID)

@@ -33,21 +33,11 @@ extension HoldfastClient {
     ///   - method: how the buyer has paid, such as `card`.
     ///   - expectedAmount: the amount that you have taken, in minor units. If the order costs
     ///     something else, the call throws `amount_changed`.
-    public func reportPayment(
-        _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil,
-        expectedAmount: Int64? = nil
-    ) async throws -> Order {
-        try await reportPayment(
-            id, succeeded: succeeded, reference: reference, method: method,
-            expectedAmount: expectedAmount, refundIfUnused: false)
-    }
-
-    /// Reports the result of a payment. With `refundIfUnused`, money that comes too late or twice
-    /// is recorded, and its refund becomes due.
+    ///   - refundIfUnused: records money that comes too late or twice, and makes its refund due.
     /// - Returns: the order, whose `status` says whether the buyer has the seats.
     public func reportPayment(
-        _ id: String, succeeded: Bool, reference: String?, method: String? = nil,
-        expectedAmount: Int64? = nil, refundIfUnused: Bool
+        _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil,
+        expectedAmount: Int64? = nil, refundIfUnused: Bool = false
     ) async throws -> Order {
         let body = PaymentReport(
             status: succeeded ? "succeeded" : "failed", reference: reference, method: method,
@@ -55,20 +45,12 @@ extension HoldfastClient {
         return try await document(Call("POST", ["payments", id], body))
     }
 
-    /// Records that you have paid out a refund.
-    public func reportRefund(
-        _ id: String, reference: String? = nil, method: String? = nil
-    ) async throws {
-        let body = ["reference": reference, "method": method].compactMapValues { $0 }
-        _ = try await answer(to: Call("POST", ["payments", id, "refunded"], body))
-    }
-
-    /// Records that you will pay out a refund, if exactly `expectedAmount` is owed. Pay the money
-    /// only after this call has succeeded, so that two processes can't both pay it.
-    /// - Returns: the amount that the ledger has recorded. Nil if the node is older than 0.5.0.
+    /// Records that you pay out a refund. With `expectedAmount`, exactly that must be owed. Pay the
+    /// money only after this call has succeeded, so that two processes can't both pay it.
+    /// - Returns: the amount that the ledger has recorded.
     @discardableResult
     public func reportRefund(
-        _ id: String, reference: String? = nil, method: String? = nil, expectedAmount: Int64
+        _ id: String, reference: String? = nil, method: String? = nil, expectedAmount: Int64? = nil
     ) async throws -> Int64? {
         struct Payout: Decodable { let amount: Int64? }
         let body = PaymentReport(

@@ -64,7 +64,7 @@ struct CancellationRequest: Encodable {
 
 struct RefundRequest: Encodable {
     let amount: Int64
-    let paymentID: String
+    let paymentID: String?
 
     private enum CodingKeys: String, CodingKey {
         case amount

@@ -12,14 +12,7 @@ public struct Holder: Codable, Hashable, Sendable {
     public let language: String?
 
     /// Each argument sets the property of the same name.
-    public init(name: String? = nil, email: String? = nil) {
-        self.name = name
-        self.email = email
-        self.language = nil
-    }
-
-    /// Each argument sets the property of the same name.
-    public init(name: String? = nil, email: String? = nil, language: String?) {
+    public init(name: String? = nil, email: String? = nil, language: String? = nil) {
         self.name = name
         self.email = email
         self.language = language

@@ -75,20 +75,8 @@ public struct HoldFields: Encodable, Hashable, Sendable {
 
         /// Each argument sets the property of the same name.
         public init(
-            quantity: Int, sections: [String]? = nil, priceMax: Int64? = nil, together: Bool? = nil,
-            accessible: Int? = nil
-        ) {
-            self.quantity = quantity
-            self.sections = sections
-            self.priceMax = priceMax
-            self.together = together
-            self.accessible = accessible
-        }
-
-        /// Each argument sets the property of the same name.
-        public init(
-            quantity: Int, sections: [String]? = nil, priceMin: Int64?, priceMax: Int64? = nil,
-            together: Bool? = nil, accessible: Int? = nil
+            quantity: Int, sections: [String]? = nil, priceMin: Int64? = nil,
+            priceMax: Int64? = nil, together: Bool? = nil, accessible: Int? = nil
         ) {
             self.quantity = quantity
             self.sections = sections
@@ -249,21 +237,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
     /// Each argument sets the property of the same name.
     public init(
         token: String? = nil, signature: String? = nil, paid: Paid? = nil, paying: Paying? = nil,
-        reference: String? = nil, metadata: [String: String]? = nil, holder: Holder? = nil
-    ) {
-        self.token = token
-        self.signature = signature
-        self.paid = paid
-        self.paying = paying
-        self.reference = reference
-        self.metadata = metadata
-        self.holder = holder
-    }
-
-    /// Each argument sets the property of the same name.
-    public init(
-        token: String? = nil, signature: String? = nil, paid: Paid? = nil, paying: Paying? = nil,
-        expectedAmount: Int64?, reference: String? = nil, metadata: [String: String]? = nil,
+        expectedAmount: Int64? = nil, reference: String? = nil, metadata: [String: String]? = nil,
         holder: Holder? = nil
     ) {
         self.token = token

@@ -18,7 +18,7 @@ extension HoldfastClient {
                 sale.purchase.hold == purchase.hold
             else { throw TillError.invalidKey }
             var cashier = Cashier(
-                client: lenient, till: till, sale: sale, revision: record?.revision ?? 0,
+                client: self, till: till, sale: sale, revision: record?.revision ?? 0,
                 mayHaveCharged: sale.step == .charging)
             do {
                 if let charge, sale.charge == nil, [.undoing, .undone].contains(sale.step) {
@@ -51,7 +51,7 @@ extension HoldfastClient {
         }
         guard saved.isDone, let charge = try await till.findCharge(sale) else { return }
         var cashier = Cashier(
-            client: lenient, till: till, sale: sale, revision: saved.revision, mayHaveCharged: true)
+            client: self, till: till, sale: sale, revision: saved.revision, mayHaveCharged: true)
         do { try await cashier.returnLateCharge(charge) } catch is OutdatedError {}
     }
 }

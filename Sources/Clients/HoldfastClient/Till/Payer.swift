@@ -5,7 +5,7 @@ extension HoldfastClient {
     ///
     /// If a refund fails, the others are still paid, and the first error is thrown at the end.
     public func payRefunds(till: some Till) async throws {
-        let payer = Payer(client: lenient, till: till)
+        let payer = Payer(client: self, till: till)
         var firstError: (any Error)?
         func attempt(_ work: () async throws -> Void) async throws {
             do { try await work() } catch {

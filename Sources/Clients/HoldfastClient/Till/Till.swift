@@ -189,14 +189,6 @@ extension Till {
 }
 
 extension HoldfastClient {
-    /// This client without strict handling. During an upgrade, the cluster may ignore
-    /// `expected_amount`, and would refuse a strict request for that.
-    var lenient: HoldfastClient {
-        var client = self
-        client.isStrict = false
-        return client
-    }
-
     /// An order with its history. Nil if the cluster doesn't know it.
     func findOrder<Document: Decodable>(_ id: String?) async throws -> Document? {
         guard let id else { return nil }

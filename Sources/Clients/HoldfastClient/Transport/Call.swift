@@ -96,7 +96,7 @@ struct Call {
             + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
     }
 
-    func request(to node: URL, key bearerToken: String?, isStrict: Bool) throws -> HoldfastRequest {
+    func request(to node: URL, key bearerToken: String?) throws -> HoldfastRequest {
         guard let url = URL(string: node.base + target), method.allSatisfy(\.isLetter) else {
             throw URLError(.badURL)
         }
@@ -108,7 +108,8 @@ struct Call {
         var request = HoldfastRequest(
             method: method, url: url, body: body, timeout: .seconds(10 + Int(wait)))
         if body != nil { request.headers["Content-Type"] = "application/json" }
-        if isStrict { request.headers["Prefer"] = "handling=strict" }
+        // Without this, a leader of 0.7.0 would ignore unknown and invalid fields.
+        request.headers["Prefer"] = "handling=strict"
         // Without a malformed key, the call gets 401 if it needs one.
         if let bearerToken, bearerToken.fitsInHeader {
             request.headers["Authorization"] = "Bearer \(bearerToken)"
@@ -203,7 +204,7 @@ extension HoldfastClient {
         -> (answer: WebAnswer?, wasAbandoned: Bool)
     {
         try Task.checkCancellation()
-        let request = try call.request(to: node, key: key, isStrict: isStrict)
+        let request = try call.request(to: node, key: key)
         // A task of its own, so that a caller who cancels still learns what became of the request.
         let trip = Task { try await roundTrip(request) }
         guard let silence, !others.isEmpty else { return (try await trip.value, false) }

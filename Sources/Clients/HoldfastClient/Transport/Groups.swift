@@ -50,12 +50,7 @@ extension HoldfastClient {
 
     /// The groups that exist now.
     public func groups() async throws -> [Int] {
-        do {
-            return (try await document(Call("GET", ["groups"])) as Groups).groups.map { Int($0) }
-        } catch let problem as Problem where problem.status == 404 {
-            // A release without groups.
-            return [0]
-        }
+        (try await document(Call("GET", ["groups"])) as Groups).groups.map { Int($0) }
     }
 }
 

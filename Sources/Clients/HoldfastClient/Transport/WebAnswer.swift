@@ -8,7 +8,7 @@ struct WebAnswer: Sendable {
     var location: URL?
     var retryAfter: Duration?
     var body = Data()
-    /// The `Holdfast-Warning` header, which names the request's fields that were ignored.
+    /// The `Holdfast-Warning` header, as after a second charge for one payment.
     var warning: String?
     /// Whether a proxy in front of the nodes has already sent this request to a node that didn't
     /// answer. That attempt may have had an effect.

@@ -34,7 +34,7 @@ class Stage:
     def __init__(self, stack, driver, proxy_port, tls):
         self.urls, self.driver, self.is_time_still = {}, driver, True
         self.client, self.script, self.asked, self.requests = None, [], "", []
-        self.unanswered, self.allows_call_id = Unanswered(), True
+        self.unanswered = Unanswered()
         for name in "SABCT":
             server = Server(functools.partial(self.serve, name), tls if name == "T" else None,
                             proxy_port if name == "S" else None)
@@ -46,9 +46,7 @@ class Stage:
 
     def serve(self, name, request, connection):
         if request.path == "/groups":
-            # To a script, a browser's refusal to send a header looks like a dropped connection.
-            if self.allows_call_id or "holdfast-call" not in request.headers:
-                connection.sendall(problem(404, "not_found"))
+            connection.sendall(answer(200, {"groups": [0]}))
             return
         self.unanswered.count_overlaps()
         self.asked += name

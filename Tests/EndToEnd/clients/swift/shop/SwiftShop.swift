@@ -43,6 +43,8 @@ struct SwiftShop {
             order = try await office.reportPayment(
                 payment, succeeded: true, reference: charge, refundIfUnused: true)
         }
+        // Without `refundIfUnused`, a further charge only gets a warning.
+        _ = try await office.reportPayment(payment, succeeded: true, reference: "ch_3")
         let refund = order.openRefunds?.first?.id ?? ""
         for status in ["pending", "succeeded", "failed"] {
             let payout = try await office.reportPayout(refund, status: status, reference: "re_1")
@@ -57,7 +59,7 @@ struct SwiftShop {
         let token = try HoldfastClient.signToken(secret: secret, kid: "shop-1", user: "zoë")
         let buyer = HoldfastClient(node: node, key: token)
         let fields = HoldFields(
-            pick: .init(quantity: 1), reference: "R", holder: Holder(email: "a@example,org"))
+            pick: .init(quantity: 1), reference: "R", holder: Holder(email: "a@example.org"))
         let hold = try await buyer.hold(fields: fields, of: event, key: "k")
         expect(try await buyer.liveHolds(of: event), [hold])
         let change = ChangeFields(
