@@ -46,13 +46,6 @@ private let hold = #"""
     #expect(script.requests.first?.headers["Prefer"] == "handling=strict")
 }
 
-@Test func listingAllEventsSendsNoEmptyFilter() async throws {
-    let script = Script([answer(200, #"{"groups": [0]}"#), answer(200, #"{"data": []}"#)])
-    _ = try await script.client().events()
-    let request = try #require(script.requests.last)
-    #expect(request.url.path == "/events" && request.url.query?.contains("q=") != true)
-}
-
 @Test func aHoldIsRepeatedUnchangedUntilItIsAnswered() async throws {
     var redirect = answer(307)
     redirect.location = URL(string: "http://c:3")
@@ -280,7 +273,7 @@ func anErrorNamesItsRequest(_ status: Int?) async throws {
     let merged = try await script.client().events()
     #expect(merged.events.map(\.id) == ["evt_1", "evt_2", "evt_3", "evt_4"])
     #expect(merged.next == "b")
-    #expect(script.requests.last?.url.query == "group=2&q=")
+    #expect(script.requests.last?.url.query == "group=2")
 }
 
 @Test func pathsAndQueriesAreEscaped() async throws {

@@ -11,7 +11,9 @@ extension Shell {
     func type(_ argumentList: String...) throws -> Int32 { try type(argumentList) }
 
     func type(_ argumentList: [String]) throws -> Int32 {
-        let line = Array(argumentList.dropFirst()) + ["--url", "http://\(node.address)/"]
+        let takesURL = ![["venue", "check"], ["draw", "check"]].contains(argumentList.prefix(2))
+        let url = takesURL ? ["--url", "http://\(node.address)/"] : []
+        let line = Array(argumentList.dropFirst()) + url
         let command = argumentList[0]
         return try run {
             let commands = [

@@ -3,8 +3,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// The API's JSON documents, decoded as far as the mail daemon needs them. A missing member becomes nil,
-// false, 0 or an empty list. The API leaves out a flag that is false, so the flags here test
+// The API's JSON documents, decoded as far as the mail daemon needs them. A missing member becomes
+// nil, false, 0 or an empty list. The API leaves out a flag that is false, so the flags here test
 // whether a member exists.
 
 /// An order. Its `refunds` and `removals` are there only if it was read with `expand=history`.

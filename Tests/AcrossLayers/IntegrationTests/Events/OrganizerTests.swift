@@ -62,7 +62,8 @@ extension ClusterTests {
                 let file = folder.file("Saal.csv")
                 let venue = try shell.read("venue", "add", file)["venue_id"]?.text ?? ""
                 #expect(try shell.read("venue", "add", file)["venue_id"]?.text == venue)
-                #expect(try shell.type("venue", "check", file).contains("Parkett  1     9"))
+                #expect(
+                    try Program.run(["venue", "check", file]).output.contains("Parkett  1     9"))
                 let made = try shell.read(
                     "event", "add", "--venue", venue, "--name", "Show", "--currency", "EUR",
                     "--starts", "2030-01-16T19:30+01:00", "--price", "Parkett=45", "--price", "*=30"
