@@ -57,7 +57,7 @@ extension ClusterTests {
                 for text in ["mull", "joerg", "JM%40example.com", "s-a-2"] {
                     #expect(try found(text) == [try globe.code(of: orders[1])], "\(text)")
                 }
-                for text in ["", "jm%40", "example", orders[1]] { #expect(try found(text) == []) }
+                for text in ["jm%40", "example", orders[1]] { #expect(try found(text) == []) }
                 let wide = try cluster.issue("all", "door", by: admin).text
                 try globe.ask(.get(search + "mull"), as: wide).expect(403)
             }

@@ -17,7 +17,7 @@ extension ClusterTests {
                 let url = "http://127.0.0.1:\(cluster.files.httpPort(of: leader))"
                 for follower in cluster.followers(of: leader) {
                     var call = sale.hold(["S-A-1"], key: "k")
-                    call.path += "?from=a%20friend"
+                    call.path += "?_=a%20friend"
                     let answer = try cluster.send(call, to: follower)
                     #expect(answer.status == 307)
                     #expect(answer.header("Location") == url + call.path)

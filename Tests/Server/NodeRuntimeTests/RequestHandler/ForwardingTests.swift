@@ -18,7 +18,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     private func forwarded(_ threads: HTTPThreads) throws -> (HandlerStage, WireClient) {
         let stage = try HandlerStage(threads, ["leader_routing": #""forward""#])
         let client = try WireClient(stage)
-        try client.send(["DELETE \(path)?x=1"])
+        try client.send(["DELETE \(path)?_=1"])
         stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .notLeader(leader))
         stage.iterate { stage.node.forwarded.count == 1 }
@@ -35,7 +35,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let (request, to) = stage.node.forwarded[0]
         #expect(to == NodeID(1))
         #expect(request.method == "DELETE")
-        #expect(request.target == "\(path)?x=1")
+        #expect(request.target == "\(path)?_=1")
         let response = ForwardResponse(
             id: request.id, status: 410, headers: ["Request-Id": "r0"],
             body: Array(#"{"code":"hold_expired"}"#.utf8))
@@ -140,7 +140,7 @@ private func redirection(
     let stage = try HandlerStage(
         .onTheNodesThread, settings.merging(["api_keys": shopKeys]) { $1 })
     let client = try WireClient(stage)
-    try client.send(["DELETE \(path)?x=1"], key: key)
+    try client.send(["DELETE \(path)?_=1"], key: key)
     stage.iterate { stage.node.submitted.count == 1 }
     stage.answer(0, .notLeader(leader))
     stage.iterate {
@@ -152,7 +152,7 @@ private func redirection(
 
 /// Clients drop their keys when they follow a redirect to another port.
 @Test func aRequestWithAKeyIsRedirectedOnlyIfConfigured() throws {
-    let url = "http://127.0.0.1:8101\(path)?x=1"
+    let url = "http://127.0.0.1:8101\(path)?_=1"
     let redirect = ["leader_routing": #""redirect""#]
     #expect(try redirection([:], key: nil) == url)
     #expect(try redirection([:], key: "shop key") == nil)
