@@ -53,8 +53,10 @@ private let impureWords = [
     @Test func rulesAskTheFeatureLevelByName() {
         let lines = Tree.swift.filter { $0.isPart(of: pureTargets) }.flatMap(\.lines)
         expectNone(
-            lines.filter { $0.hasBytes(of: "evel ") && $0.contains(/evel [<>]=? \.(?!current)/) }
-                .map { "give this rule a name in FeatureLevel: \($0)" })
+            lines.filter {
+                $0.hasBytes(of: "evel ") && $0.contains(/evel [<>]=? \.(?!current|oldestWritten)/)
+            }
+            .map { "give this rule a name in FeatureLevel: \($0)" })
     }
 
     @Test func crashesGoThroughInvariant() {

@@ -25,7 +25,9 @@ extension DataDirectory {
             case .configuration, .newerLevel, .store(.wrongFile): throw error
             // A running node changes its files, so they may only seem damaged. And a member with
             // damaged files starts, and gets the others' data.
-            default: if isOnlyCopy { throw error.isDamage ? .lost(error) : error }
+            default:
+                let isDamage = error.isDamage || !FileSystem.exists(logDirectory)
+                if isOnlyCopy { throw isDamage ? .lost(error) : error }
             }
         }
     }

@@ -74,7 +74,7 @@ enum KeptCashDesk {
         return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
     }
 
-    /// Prices with categories change twice. A cash payment gets its reference later, and a refund
+    /// Prices with categories change twice. A payment gets its reference later, and a refund
     /// names that payment.
     static func changePrices(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange]
     {
@@ -93,10 +93,11 @@ enum KeptCashDesk {
             .post, "/reservations/\(hold)/commit", #""paying":{},"idempotency_key":"lou""#)
         let payment = try #require(begun["payment_id"]?.text)
         let order = "/orders/\(try #require(begun["order_id"]?.text))"
-        try sale.expect(.post, "/payments/\(payment)", #""status":"succeeded""#)
+        let paid = #""status":"succeeded","method":"stripe""#
+        try sale.expect(.post, "/payments/\(payment)", paid)
         try sale.expect(
             .post, "/payments/\(payment)",
-            #""status":"succeeded","refund_if_unused":true,"reference":"ch_\#(key)""#)
+            paid + #","refund_if_unused":true,"reference":"ch_\#(key)""#)
         let refund = Call.post(order + "/refunds", #"{"amount":500,"payment_id":"\#(payment)"}"#)
         let refunded = try cluster.persist(refund.asAdmin.with("Idempotency-Key", "r"))
         let owed = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)

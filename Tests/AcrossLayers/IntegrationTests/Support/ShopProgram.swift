@@ -169,13 +169,10 @@ struct ShopProgram {
             #""client_reservation_id":"best","user_id":"gil","#
                 + #""pick":{"quantity":1,"price_min":7500,"price_max":7500}"#)
         let order = try send(
-            "POST", "/reservations/\(hold)/commit",
-            #""paid":{"method":"cash","reference":"R-4","amount":7500,"currency":"EUR"},"#
-                + #""idempotency_key":"best""#)
-        let (id, payment) = try (
-            #require(order?["order_id"]?.text),
-            #require(order?["payments"]?[0]?["payment_id"]?.text)
-        )
+            "POST", "/reservations/\(hold)/commit", #""paying":{},"idempotency_key":"best""#)
+        let id = try #require(order?["order_id"]?.text)
+        let payment = try #require(order?["payment_id"]?.text)
+        try send("POST", "/payments/\(payment)", #""status":"succeeded","reference":"R-4""#)
         try send("POST", "/orders/\(id)/refunds", #""amount":500,"payment_id":"\#(payment)""#)
         try send("GET", "/orders/search?q=R-4&consistency=linearizable")
         try send("GET", path + "/orders?order_id=\(id)&consistency=linearizable")
