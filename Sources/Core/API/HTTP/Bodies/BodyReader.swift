@@ -4,8 +4,8 @@ import HTTPProtocol
 ///
 /// For each key in the JSON, the reader calls the body's `visitFields`, which lists all its fields
 /// with calls such as `fields.required("amount", &amount, …)`. The call whose name matches the key
-/// reads the value, and the other calls do nothing. If no call matches, the body is rejected. The same
-/// calls also produce the body's schema in `/openapi.json`.
+/// reads the value, and the other calls do nothing. If no call matches, the body is rejected. The
+/// same calls also produce the body's schema in `/openapi.json`.
 struct BodyReader {
     var json: JSONReader
     /// The problem with the first value that has the right JSON type but isn't allowed. It is

@@ -2,8 +2,8 @@
 // event's seats and holds, and purging removes the event and its orders entirely.
 //
 // With the default settings, an event is archived after 30 days and never purged. If one member is
-// set to keep events for 400 days and another for 500, the leader waits for 500, because nothing can
-// be brought back. Each stage takes many small commands, called steps.
+// set to keep events for 400 days and another for 500, the leader waits for 500, because nothing
+// can be brought back. Each stage takes many small commands, called steps.
 
 import Inventory
 import Primitives

@@ -1,5 +1,5 @@
-// Keeps a cluster selling whose members `feature_level_max` holds below the levels that this version
-// writes.
+// Keeps a cluster selling while `feature_level_max` holds members below the levels that this
+// version writes.
 //
 // Suppose that nodes 1 and 2 run 0.7.0 with `feature_level_max` 14, and node 3 runs this version.
 // The first entry that node 3 wrote would halt both others. So it follows and votes, and campaigns

@@ -177,7 +177,7 @@ package struct MemberStatus: Hashable, Sendable {
     package var isHealthy: Bool
     /// The member's addresses, if the log has them.
     package var contact: Contact?
-    /// The highest level that the member accepts. Nil if it has been silent since this node started.
+    /// The highest level that the member accepts. Nil if this node has never heard from it.
     package var featureLevel: FeatureLevel?
     package init(
         id: NodeID, role: RoleName, matchIndex: LogIndex?, isHealthy: Bool,

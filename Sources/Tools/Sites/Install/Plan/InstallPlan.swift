@@ -200,10 +200,11 @@ struct InstallPlan {
             $0.machine.runningLevel ?? .max < FeatureLevel.oldestWritten.rawValue
         }
         guard !old.isEmpty else { return }
+        let hosts = old.map(\.member.host).joined(separator: ", ")
         throw CommandError(
-            "this version can't form a cluster with the one that runs on "
-                + "\(old.map(\.member.host).joined(separator: ", ")). Take a backup, run `systemctl "
-                + "stop holdfast` on every machine, and run this again with --restart.")
+            "this version can't form a cluster with the one that runs on \(hosts). Take a backup, "
+                + "run `systemctl stop holdfast` on every machine, and run this again with "
+                + "--restart.")
     }
 
     private var hasBegun: Bool {
