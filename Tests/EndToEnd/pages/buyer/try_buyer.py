@@ -20,8 +20,12 @@ def buy(browser, cluster, phone):
     event = cluster.make_event(f"Concert {phone}", HALL, PRICES)
     device = "phone" if phone else "desktop"
     with visit(browser, cluster.url, phone=phone, refusals=[NO_ROOM]) as page:
-        page.get_by_label("Search events").fill(f"concert {phone}")
         link = page.get_by_role("link", name=f"Concert {phone}")
+        page.locator("a.play").first.wait_for()
+        with page.expect_response(lambda one: "/events?" in one.url) as blank:
+            page.get_by_label("Search events").fill(" ")
+        assert "q=" not in blank.value.url
+        page.get_by_label("Search events").fill(f"concert {phone}")
         link.wait_for()
         check_accessibility(page, f"the events ({device})")
         link.click()
