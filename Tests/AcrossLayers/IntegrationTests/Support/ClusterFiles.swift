@@ -4,14 +4,13 @@ import Primitives
 import Synchronization
 import SystemIO
 
-/// The number of nodes. Each size has an example among the project's configuration files.
+/// The number of nodes.
 enum ClusterSize: Int {
     case one = 1
     case three = 3
     case five = 5
 
     var nodes: ClosedRange<Int> { 1...rawValue }
-    fileprivate var exampleFolder: String { "cluster-configs/\(self)" }
 }
 
 /// The files of a cluster on this machine: the project's own examples, with this test's ports,
@@ -83,9 +82,20 @@ struct ClusterFiles {
     func log(of node: Int) -> String { folder.file("node-\(node)/node.log") }
     func dataFolder(of node: Int) -> String { folder.file("node-\(node)/data") }
 
+    /// The project's example for the node. Five nodes extend the example of three.
+    private func example(of node: Int) throws -> String {
+        let name = "cluster-configs/\(size == .five ? .three : size)/node-\(min(node, 3)).json"
+        let text = try String(contentsOf: Self.repository.appending(path: name), encoding: .utf8)
+        guard size == .five else { return text }
+        let members = text.replacing(/\{\s*"node_id": 3,\s*"raft_address"[^}]*\},/) { third in
+            (3...5).map { third.0.replacing("3", with: "\($0)") }.joined()
+        }
+        let url = #""http://holdfast-\#(node).example.net:8101""#
+        return Self.applying(["node_id": "\(node)", "http_url": url], to: members)
+    }
+
     private func configuration(of node: Int, _ settings: [String: String]) throws -> String {
-        let example = Self.repository.appending(path: "\(size.exampleFolder)/node-\(node).json")
-        var text = try String(contentsOf: example, encoding: .utf8)
+        var text = try example(of: node)
         func replace(_ old: String, _ new: String) { text = text.replacing(old, with: new) }
         // Tests pay by card, which the examples for several machines don't offer.
         replace(
@@ -117,7 +127,7 @@ struct ClusterFiles {
         }
         // Tests make calls faster than the limits allow.
         text = text.replacing(/\ +"limits": \[[^\]]*\],\n/, with: "")
-        precondition(!text.contains("example.net"), "a name is left in \(example.path)")
+        precondition(!text.contains("example.net"), "a name is left in node \(node)'s example")
         let usual = [
             // A test needn't preallocate 64 MiB for each node.
             "log_segment_bytes": "1048576",
