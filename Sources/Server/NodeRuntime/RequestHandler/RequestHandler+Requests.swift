@@ -140,6 +140,9 @@ extension RequestHandler {
         let id = pending.insert(request)
         if let group { sharedLists.inFlight[id] = group }
         let attributed = request.attributed(operation)
-        node.submit(ClientRequest(id: id, operation: attributed, attempt: request.attempt))
+        node.submit(
+            ClientRequest(
+                id: id, operation: attributed, attempt: request.attempt,
+                level: request.incoming.level))
     }
 }

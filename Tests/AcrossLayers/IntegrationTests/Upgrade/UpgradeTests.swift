@@ -34,8 +34,10 @@ extension ClusterTests {
                     try sell(node)
                     try cluster.awaitReady()
                     if node == 2 { try expectHeldBack(by: 3, in: cluster) }
+                    if node == 1 { try expectReportWithAmount(sale, gets: 503) }
                 }
                 for node in cluster.nodes { try expectLevel(16, of: node, in: cluster) }
+                try expectReportWithAmount(sale, gets: 409)
                 #expect(try cluster.persist(sale.hold(["S-A-25"], key: "new")).status == 201)
                 #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
                 for order in orders {
@@ -43,6 +45,20 @@ extension ClusterTests {
                     #expect(answer["status"]?.text == "confirmed")
                 }
                 #expect(try cluster.charges().count == orders.count)
+            }
+        }
+
+        /// The field `amount` is new at level 16. Each node is asked, whether it leads or follows.
+        private func expectReportWithAmount(_ sale: Sale, gets status: UInt16) throws {
+            let hold = try sale.hold(with: #""seat_ids":["S-D-25"]"#, user: "eva")
+            let order = try sale.expect(
+                .post, "/reservations/\(hold)/commit", #""paying":{},"idempotency_key":"eva""#)
+            let report = Call.post(
+                "/payments/\(try #require(order["payment_id"]?.text))",
+                #"{"status":"succeeded","amount":1}"#)
+            for node in sale.cluster.nodes {
+                let answer = try sale.cluster.send(report.asAdmin, to: node)
+                #expect(Int(answer.status) == Int(status), "\(answer.text)")
             }
         }
 

@@ -87,6 +87,8 @@ package struct Incoming: Sendable {
     /// Whether a list of events has a search text, so that their names have to be compared.
     package internal(set) var isSearch = false
     var wantsOrderHistory = false
+    /// The feature level that the request's newest field needs. Set by decoding.
+    package internal(set) var level = FeatureLevel.oldestWritten
     /// How long a reader of the feed waits for the next change. Set by decoding.
     package internal(set) var changesWait = Milliseconds.zero
 

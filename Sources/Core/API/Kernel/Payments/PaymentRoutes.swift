@@ -113,6 +113,7 @@ extension Problem {
             case .payOutRefund, .reportPayout:
                 "The buyer is now owed \(money). Nothing was recorded, so pay nothing yet."
             case .reportDispute: "This dispute is already recorded as lost, for \(money)."
+            case .settlePayment: "This payment is for \(money). Nothing was recorded or booked."
             default: "The hold now costs \(money). Nothing was charged."
             }
         var problem = Problem(.amountChanged, detail)

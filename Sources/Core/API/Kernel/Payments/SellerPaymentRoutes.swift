@@ -28,8 +28,9 @@ extension RouteGroup {
                         .notFound, "This is a refund. Report it to POST /payments/{id}/payout.")
                 }
                 let payment: PaymentID = try request.id(.payment)
-                return .write(
-                    .settlePayment(try request.body(PaymentOutcomeBody()).report(payment)))
+                let body = try request.body(PaymentOutcomeBody())
+                if body.amount != nil || body.currency != nil { request.incoming.level = .v16 }
+                return .write(.settlePayment(try body.report(payment)))
             },
             Route(
                 .payOutRefund, .post, "/payments/{id}/refunded", [.id(RefundID.self)],

@@ -25,7 +25,13 @@ package struct ClientRequest: Sendable {
     package var operation: Operation
     /// Nil for reads and holds, and if the caller has given its call no id.
     package var attempt: Attempt?
-    package init(id: RequestID, operation: Operation, attempt: Attempt? = nil) {
+    /// The level that all members must have, because the request has a field that is new at it.
+    package var level: FeatureLevel
+    package init(
+        id: RequestID, operation: Operation, attempt: Attempt? = nil,
+        level: FeatureLevel = .oldestWritten
+    ) {
+        self.level = level
         self.id = id
         self.operation = operation
         self.attempt = attempt

@@ -48,6 +48,10 @@ extension NodeCore {
             .write(.by(_, .feature(let command)))
         where command.traits.user != nil && isTooBusyForCrowds:
             answer(request.id, .unavailable(.overloaded), &effects)
+        // A follower says this, too. If it forwarded the request, an older leader would read it
+        // again, and ignore the new field.
+        case .write where request.level > max(members.featureLevel, .oldestWritten):
+            answer(request.id, .unavailable(.membersAreOlder), &effects)
         case .write(let operation):
             // If this is a retry of a call that is running or was answered, `admit` takes it over.
             if let attempt = request.attempt,
