@@ -291,7 +291,7 @@ struct HandshakeTests {
         #expect(dialling == .rejected(.version))
         let wayOut =
             "stop all nodes, install this version, and start them again, or upgrade all nodes to "
-            + "0.7.0 first"
+            + "0.7.0 first, without feature_level_max"
         #expect("\(accepting)".hasSuffix(wayOut) && "\(dialling)".hasSuffix(wayOut))
     }
 

@@ -18,7 +18,7 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     /// What an operator does about a peer that is too old.
     static let upgradeAdvice =
         "stop all nodes, install this version, and start them again, or upgrade all nodes to "
-        + "0.7.0 first"
+        + "0.7.0 first, without feature_level_max"
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

@@ -49,6 +49,8 @@ import Wire
         let found = details(after: 1)
         #expect(found.count == 1)
         #expect(found.allSatisfy { $0.hasPrefix("member_held_back: Node 2 is held back at") })
+        // A silent member holds nothing back.
+        #expect(details(after: 3, silent: 2) == [])
     }
 
     private mutating func change(_ setting: SharedSetting, on node: Int) throws {

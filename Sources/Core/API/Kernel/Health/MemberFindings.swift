@@ -72,7 +72,7 @@ extension Finding {
             + silent.filter { !awaited.contains($0.id) }.map {
                 silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
             }
-            + present.compactMap(heldBack)
+            + members.filter { isHeard($0, within: silenceMin) }.compactMap(heldBack)
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {
                 difference(in: $1, at: $0, among: present)
             }
