@@ -33,7 +33,7 @@ package enum Initialisation: Sendable {
 extension DataDirectory {
     /// The identity file's name until the other files are complete. If a file with this name
     /// exists, everything in the directory is left over from an interrupted initialisation.
-    private static let initialisationDraftName = "\(DirectoryLayout.identityName).initialising"
+    static let initialisationDraftName = "\(DirectoryLayout.identityName).initialising"
 
     /// Creates a new node's directory: an empty log, empty shards, and finally the identity, which
     /// marks it as complete. Never overwrites data. If it fails or is interrupted, you can call it

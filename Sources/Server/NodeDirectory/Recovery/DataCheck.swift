@@ -10,6 +10,16 @@ import WriteAheadLog
 // Predicts what a startup would refuse in a node's data, for `holdfast check`. It changes nothing,
 // and works while the node runs.
 extension DataDirectory {
+    /// Refuses the files of a node that has lost its identity. `holdfast init` refuses them, too.
+    package func checkWithoutIdentity() throws(StartError) {
+        var disk = PosixDisk(for: .reading)
+        let drafts = [Self.initialisationDraftName, Self.restorationDraftName]
+        guard !drafts.contains(where: { FileSystem.exists("\(path)/\($0)") }),
+            FileSystem.exists(logDirectory), FileSystem.exists(shardDirectory)
+        else { return }
+        try requireNoData(&disk)
+    }
+
     package func checkData(of identity: DirectoryIdentity) throws(StartError) {
         // A startup first finishes what was interrupted, and only then reads the files.
         guard !isReplacing(identity),
@@ -22,7 +32,10 @@ extension DataDirectory {
             try readFiles(of: identity, whole: isOnlyCopy)
         } catch {
             switch error {
-            case .configuration, .newerLevel, .store(.wrongFile): throw error
+            case .configuration, .newerLevel, .store(.wrongFile), .log(_, .unsupportedFormat),
+                .log(_, .wrongCluster), .log(_, .wrongGroup), .log(_, .wrongNode),
+                .log(_, .wrongIncarnation):
+                throw error
             // A running node changes its files, so they may only seem damaged. And a member with
             // damaged files starts, and gets the others' data.
             default:

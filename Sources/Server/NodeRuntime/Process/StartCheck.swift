@@ -34,6 +34,8 @@ package struct StartCheck {
             if let identity = try directory.presentIdentity() {
                 isInitialised = true
                 if errors.isEmpty { try directory.checkData(of: identity) }
+            } else if errors.isEmpty {
+                try directory.checkWithoutIdentity()
             }
         } catch {
             errors.append("\(error)")

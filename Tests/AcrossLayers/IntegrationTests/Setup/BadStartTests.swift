@@ -110,6 +110,22 @@ extension ClusterTests {
             }
         }
 
+        @Test func checkAndServeRefuseAnotherNodesLogAndFilesWithoutAnIdentity() throws {
+            let files = try TestCluster(.three, .byOrder).files
+            let (manager, data) = (FileManager.default, files.dataFolder)
+            try manager.removeItem(atPath: data(1) + "/wal")
+            try manager.copyItem(atPath: data(2) + "/wal", toPath: data(1) + "/wal")
+            try manager.removeItem(atPath: data(3) + "/identity")
+            for node in [1, 2, 3] {
+                let check = try Program.run(["check", "--config", files.config(of: node)])
+                #expect(check.exitCode == (node == 2 ? 0 : 1), "\(node): \(check.errors)")
+            }
+            for node in [1, 3] {
+                let start = try Program.run(["serve", "--config", files.config(of: node)])
+                #expect(start.exitCode == 1)
+            }
+        }
+
         @Test func startupErrorDoesNotShowTheSecret() throws {
             let files = try ClusterFiles(.one)
             try files.folder.write("hunter2", to: "cluster-secret")
