@@ -211,6 +211,8 @@ private func expect(
         let erasure = sampleTarget(of: .erasePersonalData)
         #expect(try client.refusal("DELETE", erasure + "?group=1")?.status == 404)
         expect(try client.refusal("DELETE", erasure + "?group="), 400, blames: "group")
+        let cancel = OpenCall.cancel.path + "?group=banana"
+        expect(try client.refusal("POST", cancel, "{}"), 400, blames: "group")
     }
 
     @Test(arguments: ["handling=strict", "handling=lenient"])

@@ -174,7 +174,7 @@ extension Incoming {
             ? "With these seats, the buyer would have more than max_seats_per_user."
             : "The seats weren't available when this payment was first reported."
         var problem = Problem(.seatsUnavailable, "\(cause) Return the money.")
-        // Shops that were written for earlier versions may read this member.
+        // Shops read this member of every `seats_unavailable`.
         problem.members = [JSONValue.Member("conflicts", .array([]))]
         return problem
     }

@@ -17,8 +17,8 @@ extension Request {
     func requireKnownParameters() throws(Problem) {
         let known = incoming.route.queryNames
         let query = try query()
-        // With several groups, `admit` has checked the number.
-        if configuration.groupCount == 1, try query.text("group") != nil {
+        // With several groups, `admit` has checked that the request is for this one.
+        if try query.integer("group", 0...Int(UInt8.max)) != nil, configuration.groupCount == 1 {
             try configuration.checkGroup(
                 of: incoming.head, for: incoming.route, incoming.sharedParameter)
         }
