@@ -171,7 +171,7 @@ let package = Package(
         ),
         .testTarget(
             name: "WireTests", dependencies: ["Wire"], path: "Tests/Core/WireTests",
-            exclude: ["Golden"]),
+            exclude: ["Golden", "RecordedLogs"]),
         .testTarget(
             name: "HTTPProtocolTests", dependencies: ["HTTPProtocol"],
             path: "Tests/Core/HTTPProtocolTests"),
