@@ -23,8 +23,9 @@ struct ClockCheck {
     /// For each node, when it has heard each clock show the right time, its own included.
     private var hearings: [Hearing: (since: UInt64, until: UInt64)] = [:]
     private var hasLaggingClock = false
-    /// When a leader last appended a membership.
-    private var membersChangedAt: UInt64?
+    /// Voters that a node has replaced, and the time by which its next tick is due. A node compares
+    /// clocks only at its ticks, so its stamps follow those voters until then.
+    private var replacedVoters: [(node: NodeID, voterSets: VoterSets, tickAt: MonotonicTime)] = []
 
     private struct Hearing: Hashable {
         var listener: NodeID
@@ -61,11 +62,19 @@ struct ClockCheck {
         overlapNanoseconds = max(overlapNanoseconds, UInt64(delay.rawValue + 10_000) * 1_000_000)
     }
 
-    mutating func recordChangeOfMembers(at time: UInt64) { membersChangedAt = time }
+    /// Call this while the machine's host still has the former members.
+    mutating func recordChangeOfMembers(at machine: NodeMachine, _ time: UInt64) {
+        let tickAt = machine.clock.instant(at: time).monotonic + NodeCoreConfiguration.tick
+        replacedVoters.append((machine.id, machine.membership.voterSets, tickAt))
+    }
 
     /// Records the clock that a node has learned from an input.
     @inline(__always) mutating func record(_ input: Input, at machine: NodeMachine, _ time: UInt64)
     {
+        if !replacedVoters.isEmpty, case .iteration = input {
+            let now = machine.clock.instant(at: time).monotonic
+            replacedVoters.removeAll { $0.node == machine.id && $0.tickAt <= now }
+        }
         guard hasLaggingClock else { return }
         if case .message(_, let peer, let clock) = input {
             record(clock, Hearing(listener: machine.id, speaker: peer.node), at: time)
@@ -138,22 +147,19 @@ struct ClockCheck {
         func hasLagged(_ member: NodeID) -> Bool {
             lags[member].map { lag <= $0 + Self.lagMax } ?? false
         }
-        let hearsRightMajority = voterSets().hasQuorum { member in
+        func isHeard(_ member: NodeID) -> Bool {
             guard let heard = hearings[Hearing(listener: leader, speaker: member)] else {
                 return false
             }
             return heard.since + Self.hearingNanoseconds <= time
                 && time <= heard.until + Self.hearingNanoseconds
         }
-        if voterSets().hasQuorum(hasLagged) { return nil }
-        if !hearsRightMajority, voterSets().members.contains(where: hasLagged) { return nil }
-        // A leader compares clocks only at its ticks, so it may still follow the previous voters.
-        if let membersChangedAt, time <= membersChangedAt + Self.hearingNanoseconds,
-            lags.keys.contains(where: hasLagged)
-        {
-            return nil
+        let followed = [voterSets()] + replacedVoters.filter { $0.node == leader }.map(\.voterSets)
+        let isExcused = followed.contains {
+            $0.hasQuorum(hasLagged)
+                || !$0.hasQuorum(isHeard) && $0.members.contains(where: hasLagged)
         }
-        return "the log is \(lag) behind the true time"
+        return isExcused ? nil : "the log is \(lag) behind the true time"
     }
 
     static func trueTime(at time: UInt64) -> WallTime {

@@ -284,9 +284,6 @@ package struct NodeSafety {
         var before = process.term(at: first.index.previous) ?? .zero
         for entry in write.entries {
             checkLogMatching(entry, id, before: before)
-            if process.isLeading, entry.kind == .configuration {
-                clocks.recordChangeOfMembers(at: time)
-            }
             if process.isLeading, entry.kind == .commands, entry.term == process.term,
                 let stamp = CommandBatch.head(of: entry.data)?.stamp,
                 let flaw = clocks.checkLag(of: stamp, by: id, process.voterSets, machines, at: time)

@@ -152,6 +152,7 @@ extension NodeCluster {
         process.handle(input, at: machine.clock.instant(at: time), &effects)
         trace.recordStep(input, effects, machine.id, process, at: time)
         safety.clocks.record(input, at: machine, time)
+        if effects.membership != nil { safety.clocks.recordChangeOfMembers(at: machine, time) }
         carryOut(machine, process)
         safety.check(machine, process, among: machines, at: time)
         if !effects.replies.isEmpty { recordReplies(of: machine) }
