@@ -284,6 +284,21 @@ struct LeaderTests {
         #expect(bench.fetches.count == 2)
     }
 
+    /// The pace of a catch-up is that of the leader's disk, not that of the follower's answers.
+    @Test func fetchedEntriesAreSentWithoutWaitingForAnswers() throws {
+        let entries = makeEntries([1, 1, 1, 1])
+        var bench = try Bench(terms: [1, 1, 1, 1], tailEntriesMax: 0)
+        bench.lead()
+        bench.receive(.rejected(2, 4, hint: .zero), from: 3)
+        for entry in entries {
+            let fetch = try #require(bench.fetches.last)
+            let sent = bench.perform { $0.fetched(fetch, entries: [entry], effects: &$1) }
+            #expect(sent.appends(to: 3).first?.entries == [entry])
+            // Only the probe is answered.
+            if entry == entries.first { bench.receive(.accepted(2, 1), from: 3) }
+        }
+    }
+
     @Test func aFailedFetchIsTriedAgainAfterAHeartbeat() throws {
         var bench = try Bench(terms: [1, 1], tailEntriesMax: 0)
         bench.lead()

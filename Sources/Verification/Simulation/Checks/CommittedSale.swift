@@ -20,6 +20,8 @@ package struct CommittedSale {
     /// Payments and refunds that were ever in the log, purged ones included.
     private var payments: Set<PaymentID> = []
     private var refunds: Set<RefundID> = []
+    /// The number of entries that had an `ExpireDue` and changed rows.
+    private(set) var expirySteps = 0
 
     init(_ empty: Inventory) {
         inventory = empty
@@ -82,6 +84,10 @@ package struct CommittedSale {
             refunds.formUnion(delta.changes.refunds.lazy.map(\.id))
             deltas.append(delta)
         }
+        let hasExpiry = batch.commands.contains {
+            if case .shard(_, .expireDue) = $0 { true } else { false }
+        }
+        if hasExpiry, !deltas.isEmpty { expirySteps += 1 }
         return audit.take(batch.commands, deltas, inventory, by: batch.featureLevel)
             + archive.take(batch.commands, deltas, inventory, by: batch.featureLevel)
             + (books?.close(deltas, inventory) ?? [])

@@ -54,7 +54,7 @@ extension SimulationRun {
             guard cluster.time < deadline.end else {
                 return cluster.safety.violate(.salesResume, cluster.disagreement)
             }
-            deadline.followCatchUp(in: cluster)
+            deadline.followCatchUp(cluster.logLengths)
             mendLogsIfMostDisksAreLost()
             runWithoutClients(for: Milliseconds(100))
         }
@@ -123,7 +123,7 @@ extension SimulationRun {
     private mutating func awaitLeader(without gone: [NodeID]) {
         var deadline = convergenceDeadline
         while cluster.canElect, cluster.safety.violations.isEmpty {
-            deadline.followCatchUp(in: cluster)
+            deadline.followCatchUp(cluster.logLengths)
             guard cluster.time < deadline.end else {
                 return cluster.safety.violate(
                     .service, "nobody leads without nodes \(gone): \(cluster.disagreement)")
@@ -137,17 +137,25 @@ extension SimulationRun {
         let mayWait =
             cluster.machines.contains { !$0.isUp || $0.lostLog != nil }
             && cluster.machines.contains { $0.core?.raft.isInDoubt == true }
-        return Deadline(after: Self.convergenceMax + (mayWait ? Self.doubtMax : .zero), in: cluster)
+        return deadline(after: Self.convergenceMax + (mayWait ? Self.doubtMax : .zero))
+    }
+
+    /// Late frames count as a fault until they have arrived.
+    private func deadline(after span: Milliseconds) -> Deadline {
+        Deadline(
+            max(cluster.time, cluster.framesLateUntil) + UInt64(span.rawValue) * 1_000_000,
+            roundNanoseconds: scenario.roundNanoseconds, backlog: cluster.safety.committed.count,
+            logLengths: cluster.logLengths)
     }
 
     /// An operator removes the leader, and retries until it is gone. `heal` brings it back.
     private mutating func replaceLeader() {
         guard scenario.losses > 0, scenario.nodes > 2, !scenario.plan.losesDisks else { return }
-        var deadline = Deadline(after: Self.convergenceMax, in: cluster)
+        var deadline = deadline(after: Self.convergenceMax)
         var nodeToRemove: NodeID?
         while cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(200))
-            deadline.followCatchUp(in: cluster)
+            deadline.followCatchUp(cluster.logLengths)
             guard let leader = cluster.leader, let membership = cluster[leader].process?.voterSets
             else { continue }
             if let nodeToRemove, !membership.contains(nodeToRemove) { return }
@@ -218,9 +226,12 @@ extension SimulationRun {
     private mutating func heal() {
         var deadline = convergenceDeadline
         var readmitsAt = cluster.time
-        cluster.restartOutdatedNodes()
+        let earlierSteps = cluster.safety.sale.expirySteps
+        cluster.restorePaymentPrograms()
         while cluster.time < deadline.end, cluster.safety.violations.isEmpty {
-            deadline.followCatchUp(in: cluster)
+            deadline.followCatchUp(cluster.logLengths)
+            // The nodes agree only once the leader has worked off the holds that are due.
+            deadline.expirySteps = cluster.safety.sale.expirySteps - earlierSteps
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()
                 mendLogsIfMostDisksAreLost()
@@ -236,11 +247,6 @@ extension SimulationRun {
             if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
                 break
             }
-        }
-        // A leader that ends one hold in each entry may need minutes for them on a slow disk.
-        for _ in 0..<3_600 where scenario.limits.expiryStepMax == 1 {
-            guard cluster.safety.violations.isEmpty, !cluster.hasConverged else { break }
-            runWithoutClients(for: Milliseconds(50))
         }
         guard cluster.safety.violations.isEmpty else { return }
         guard cluster.hasConverged else {
@@ -312,32 +318,5 @@ extension SimulationRun {
             + (scenario.limits.featureLevelAtFirst == .current
                 ? ReportCheck(cluster.history).violations : [])
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
-    }
-}
-
-/// The time by which a cluster must have recovered.
-///
-/// An empty node may get only three entries a second, with a slow disk and tiny messages. So each
-/// entry that the last node copies adds a second, if it was committed when the wait began. Late
-/// frames count as a fault until they have arrived.
-private struct Deadline {
-    private(set) var end: UInt64
-    private let backlog: Int
-    private var copied: Int
-
-    init(after span: Milliseconds, in cluster: NodeCluster) {
-        end = max(cluster.time, cluster.framesLateUntil) + UInt64(span.rawValue) * 1_000_000
-        backlog = cluster.safety.committed.count
-        copied = Self.shortestLog(in: cluster)
-    }
-
-    mutating func followCatchUp(in cluster: NodeCluster) {
-        let progress = max(0, min(Self.shortestLog(in: cluster), backlog) - copied)
-        copied += progress
-        end += UInt64(progress) * 1_000_000_000
-    }
-
-    private static func shortestLog(in cluster: NodeCluster) -> Int {
-        cluster.machines.filter(\.isUp).map(\.log.durable.entries.count).min() ?? 0
     }
 }
