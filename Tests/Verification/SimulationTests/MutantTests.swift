@@ -249,6 +249,11 @@ import TestSupport
             "18944001241706",
             // The check of the log's clock judged a stamp by voters who had only just come in.
             "18944001240184",
+            // A follower earned no time to catch up, because a removed node was further behind.
+            "85561266",
+            // A follower stamped the time of former voters, and the checker's books misplaced the
+            // disputes of two payments that are one charge.
+            "1280000502", "1280001738", "912401802",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])
