@@ -241,7 +241,7 @@
     case wonDisputeKept = "won-dispute-kept"
     /// A refund is paid out from an older list, and its renewal after a won dispute stays owed.
     case renewalPaidAgain = "renewal-paid-again"
-    /// The notice of a won dispute is dropped while the cluster's level can't apply it.
+    /// A notice that matches no payment yet is acknowledged, but not stored.
     case earlyNoticeDropped = "early-notice-dropped"
     /// A hold from an allotment that has closed can't gain a seat that is on public sale.
     case closedPoolBindsHold = "closed-pool-binds-hold"

@@ -6,10 +6,10 @@ extension Attempt {
     private static func allotment(
         _ name: String, _ change: @escaping @Sendable (inout SetAllotment) -> Void
     ) -> Attempt {
-        Attempt(name) { show, sale in
+        Attempt(name) { show, _ in
             var command = SetAllotment(event: show.event, name: Show.allotment)
             change(&command)
-            return command.featureLevel <= sale.level ? [.setAllotment(command)] : []
+            return [.setAllotment(command)]
         }
     }
 

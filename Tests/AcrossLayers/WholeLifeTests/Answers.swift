@@ -104,8 +104,7 @@ extension Sale {
             let payment = inventory.refund(refund.id)?.payment,
             let details = inventory.payment(payment), let hold = inventory.hold(details.hold),
             let map = inventory.seatMap(hold.event.content.event.event),
-            map.event.content.status != .cancelled
-                || details.provider != PaymentRow.external && level < .v15,
+            map.event.content.status != .cancelled,
             hold.seats.allSatisfy({ map.states[Int($0.rawValue)] == .available })
         else { return nil }
         if let exchange = hold.terms?.exchange {

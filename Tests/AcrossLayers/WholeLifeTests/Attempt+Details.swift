@@ -1,20 +1,14 @@
 import Inventory
 import Primitives
 
-// Annotations, fares, fees and moves. Leaders propose them only once all members can read them.
+// Annotations, fares, fees and moves.
 extension Attempt {
-    private static func current(
-        _ name: String, _ commands: @escaping @Sendable (Show, inout Sale) -> [ShardCommand]
-    ) -> Attempt {
-        Attempt(name) { show, sale in sale.level >= .v9 ? commands(show, &sale) : [] }
-    }
-
     private static let person = Annotations(
         reference: "17", metadata: [MetadataEntry(key: "school", value: "North")],
         holder: TicketHolder(name: "A. Buyer", email: "buyer@example.com"))
 
     static let detailedHolds = [
-        current("annotated, at a seller's price") { show, sale in
+        Attempt("annotated, at a seller's price") { show, sale in
             var options = HoldOptions()
             options.fares = [FareChoice(seat: spare(1)[0], amount: 70)]
             let bits = sale.bits()
@@ -30,7 +24,7 @@ extension Attempt {
     ]
 
     static let detailChanges = [
-        current("annotated, at another price") { show, _ in
+        Attempt("annotated, at another price") { show, _ in
             show.holds.map { hold in
                 var command = AmendHold(
                     hold: hold.hold, extendSeconds: nil, releaseSeats: [], key: nil)
@@ -42,7 +36,7 @@ extension Attempt {
     ]
 
     static let cancellationsWithFees = [0, 30].map { (amount: Int64) in
-        current("for \(amount)") { show, sale in
+        Attempt("for \(amount)") { show, sale in
             show.orders.map {
                 .cancelOrder(
                     CancelOrder(
@@ -52,7 +46,7 @@ extension Attempt {
     }
 
     static let annotations = [nil, "heir"].map { user in
-        current("annotated for \(user ?? "its user")") { show, _ in
+        Attempt("annotated for \(user ?? "its user")") { show, _ in
             show.orders.map {
                 .giveOrder(GiveOrder(order: $0.order.id, user: user, annotations: person))
             }
@@ -60,7 +54,7 @@ extension Attempt {
     }
 
     static let erasures = [
-        current("") { show, _ in
+        Attempt("") { show, _ in
             show.orders.flatMap { known in
                 [
                     .giveOrder(GiveOrder(order: known.order.id, user: nil, annotations: person)),
@@ -86,7 +80,7 @@ extension Attempt {
             ]
         ),
     ].map { (name, actions: [MoveStep.Action]) in
-        current(name) { show, _ in
+        Attempt(name) { show, _ in
             show.orders.flatMap { known in
                 let order = known.order
                 let pledge = MoveStep.Action.pledge(

@@ -102,16 +102,14 @@ extension Attempt {
         purchase("by card", .cancel), purchase("by invoice", .free),
         purchase("by invoice without end", .report),
         Attempt("at the price that was shown") { show, sale in
-            guard sale.level >= .v12 else { return [] }
-            return purchase("", .cancel).commands(show, &sale).compactMap { command in
+            purchase("", .cancel).commands(show, &sale).compactMap { command in
                 guard case .shard(_, .beginPayment(var payment)) = command else { return nil }
                 payment.expectedAmount = sale.inventory.hold(payment.hold)?.amount
                 return .beginPayment(payment)
             }
         },
         Attempt("as a reservation") { show, sale in
-            guard sale.level >= .v11 else { return [] }
-            return purchase("", .free).commands(show, &sale).compactMap { command in
+            purchase("", .free).commands(show, &sale).compactMap { command in
                 guard case .shard(_, .beginPayment(var payment)) = command else { return nil }
                 payment.isPayLater = true
                 return .beginPayment(payment)
@@ -151,8 +149,8 @@ extension Attempt {
         ("succeeded", ObservePayment.Status.succeeded, 0), ("declined", .declined, 0),
         ("cancelled", .cancelled, 0), ("succeeded for too much", .succeeded, 7),
     ].map { name, status, surplus in
-        Attempt(name) { show, sale in
-            let hasCause = status == .declined && sale.level >= .v9
+        Attempt(name) { show, _ in
+            let hasCause = status == .declined
             return show.payments.map { payment in
                 .observePayment(
                     ObservePayment(
@@ -165,9 +163,8 @@ extension Attempt {
     }
 
     static let disputes = Dispute.Status.allCases.map { status in
-        Attempt(status.rawValue) { show, sale in
-            guard CommandName.observeDispute.isKnown(at: sale.level) else { return [] }
-            return show.payments.map { payment in
+        Attempt(status.rawValue) { show, _ in
+            show.payments.map { payment in
                 let dispute = Dispute(reference: "dp", status: status, amount: payment.amount)
                 return .observeDispute(ObserveDispute(payment: payment.id, dispute: dispute))
             }
@@ -212,9 +209,8 @@ extension Attempt {
         ("succeeded", ObserveRefund.Status.succeeded), ("failed", .failed), ("paid out", .paidOut),
         ("delayed", .delayed),
     ].map { name, reported in
-        Attempt(name) { show, sale in
-            guard reported != .delayed || sale.level >= .v11 else { return [] }
-            return show.refunds.map {
+        Attempt(name) { show, _ in
+            show.refunds.map {
                 let wait: RefundWait? = reported == .delayed ? .balance : nil
                 return .observeRefund(
                     ObserveRefund(refund: $0.id, reference: "late", status: reported, wait: wait))

@@ -113,7 +113,7 @@ extension Attempt {
         Attempt(name) { show, sale in
             var command = AmendEvent(event: show.event)
             change(&command, sale)
-            return command.featureLevel <= sale.level ? [.amendEvent(command)] : []
+            return [.amendEvent(command)]
         }
     }
 
@@ -145,8 +145,7 @@ extension Attempt {
         change("to cancelled") { change, _ in change.status = .cancelled },
         change("to cancelled later") { change, sale in change.cancelAt = sale.now + .seconds(60) },
         Attempt("to cancelled later, and back") { show, sale in
-            guard sale.level >= .v10 else { return [] }
-            return [sale.now + .seconds(60), nil].map { time in
+            [sale.now + .seconds(60), nil].map { time in
                 var command = AmendEvent(event: show.event)
                 command.cancelAt = .some(time)
                 return .amendEvent(command)

@@ -5,7 +5,6 @@ import Testing
 extension Attempt {
     static let certificates = [
         Attempt("") { show, sale in
-            guard sale.level >= .v9 else { return [] }
             let command = IssueCertificate(event: show.event, bits: sale.bits(), secret: 7)
             return [.feature(.certificate(command))]
         }

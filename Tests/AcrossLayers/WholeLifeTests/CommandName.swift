@@ -107,15 +107,4 @@ enum CommandName: String, CaseIterable {
             false
         }
     }
-
-    /// Whether a leader proposes the command at this feature level.
-    func isKnown(at level: FeatureLevel) -> Bool {
-        if [.correctOrder, .resendTickets, .setShop].contains(self) { return level >= .v10 }
-        return level >= .v9
-            || ![
-                .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
-                .signed, .drawingPart, .admitGuests, .letOut, .setWishes, .makeWish, .withdrawWish,
-                .issueCertificate,
-            ].contains(self)
-    }
 }

@@ -16,7 +16,7 @@ extension Attempt {
         _ name: String, _ action: @escaping @Sendable (inout Sale) -> OrderCorrection.Action
     ) -> Attempt {
         Attempt(name) { show, sale in
-            (sale.level < .v10 ? [] : show.orders).map {
+            show.orders.map {
                 .correctOrder(OrderCorrection(order: $0.order.id, key: name, action(&sale)))
             }
         }
@@ -25,8 +25,7 @@ extension Attempt {
 
 extension Attempt {
     static let resendings = [
-        Attempt("") { show, sale in
-            guard sale.level >= .v10 else { return [] }
+        Attempt("") { show, _ in
             let holder = Annotations(holder: TicketHolder(email: "a@example.org", language: "de"))
             return show.orders.map {
                 .giveOrder(GiveOrder(order: $0.order.id, user: nil, annotations: holder))

@@ -5,13 +5,11 @@ import Testing
 /// Every command of the log, used in every way, at events in every phase and setting, with buyers
 /// in every role.
 @Suite struct EveryCommandTests {
-    /// Runs at the current level, and at the last one before most rules changed.
-    @Test(arguments: [FeatureLevel.v8, .current])
-    func everyCommandKeepsEveryPromiseInEveryState(level: FeatureLevel) throws {
-        let stage = try Stage(level: level)
+    @Test func everyCommandKeepsEveryPromiseInEveryState() throws {
+        let stage = try Stage(level: .current)
         var violations = stage.repertoire.sale.violations
         if let flaw = stage.flaw { violations.append(Violation(.verifiable, flaw)) }
-        for command in CommandName.allCases where command.isKnown(at: level) {
+        for command in CommandName.allCases {
             var hasEffect = false
             for attempt in command.attempts {
                 let round = Round(command, attempt, stage)
@@ -20,17 +18,17 @@ import Testing
             }
             #expect(hasEffect, "\(command) was never carried out")
         }
-        expectKnownFaults(violations, at: level)
+        expectKnownFaults(violations)
     }
 
     /// Every violation must be a known fault, and every known fault must occur.
-    private func expectKnownFaults(_ violations: [Violation], at level: FeatureLevel) {
-        var unknown = violations
-        for fault in KnownBug.all where fault.isPresent(at: level) {
-            let count = unknown.count
-            unknown.removeAll { fault.explains($0, at: level) }
-            #expect(unknown.count < count, "mended: take it out of KnownFault.all. \(fault.what)")
+    private func expectKnownFaults(_ violations: [Violation]) {
+        for bug in KnownBug.all {
+            #expect(
+                violations.contains { $0.rule == bug.rule },
+                "mended: take it out of KnownBug.all. \(bug.what)")
         }
+        let unknown = violations.filter { !$0.isKnown }
         for violation in unknown.prefix(20) { Issue.record("\(violation)") }
         #expect(unknown.isEmpty)
     }

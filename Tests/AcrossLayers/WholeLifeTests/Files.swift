@@ -7,9 +7,6 @@ import TestSupport
 
 /// The shards' files of a sale, as a node writes them and as a start reads them.
 final class Files {
-    /// The highest format that the last release can read.
-    static let releasedFormat = 12
-
     /// In memory, because the files needn't survive a power cut, and SQLite syncs a lot.
     private let directory: TemporaryDirectory
     private let identity: StoreIdentity

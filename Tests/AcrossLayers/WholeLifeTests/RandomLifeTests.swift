@@ -18,16 +18,13 @@ import Testing
         var life = try RandomLife(seed: seed)
         for _ in 0..<20 { try life.goOn(steps: 12) }
         try life.finish()
-        let known = KnownBug.all
-        for violation in life.violations
-        where !known.contains(where: { $0.explains(violation, at: life.level) }) {
+        for violation in life.violations where !violation.isKnown {
             Issue.record("seed \(seed): \(violation)")
         }
     }
 }
 
 private struct RandomLife {
-    let level: FeatureLevel
     private(set) var violations: [Violation] = []
     private var random: PRNG
     private var sale: Sale
@@ -41,7 +38,7 @@ private struct RandomLife {
 
     init(seed: UInt64) throws {
         random = PRNG(seed: seed)
-        level = seed.isMultiple(of: 3) ? .v8 : .current
+        let level: FeatureLevel = seed.isMultiple(of: 3) ? .oldestWritten : .current
         let repertoire = Repertoire(level: level, phases: [.onSale, .coming])
         sale = repertoire.sale
         shows = repertoire.shows
@@ -75,10 +72,8 @@ private struct RandomLife {
         sale.look(at: &shows[index])
         let name = attempt.name.isEmpty ? command.rawValue : "\(command.rawValue) \(attempt.name)"
         let text = "\(name), \(stage(of: shows[index]))"
-        // Skips attempts that are known to leave files from which no node can start.
-        let known = Violation(.filesAreSound, text)
-        guard !KnownBug.all.contains(where: { $0.explains(known, at: level) }) else { return }
-        for command in attempt.commands(shows[index], &sale) where random.next(below: 3) == 0 {
+        for command in attempt.commands(shows[index], &sale)
+        where command.featureLevel <= sale.level && random.next(below: 3) == 0 {
             sale.apply(command)
             if random.next(below: 4) == 0 { sale.apply(command) }
         }

@@ -11,7 +11,7 @@ struct Repertoire {
         sale.abandonVenue()
         sale.publishVenue()
         for phase in phases {
-            for setting in Setting.allCases where setting.isPossible(in: phase, at: level) {
+            for setting in Setting.allCases where setting.isPossible(in: phase) {
                 shows.append(Show(phase, setting, number: shows.count))
             }
         }

@@ -3,9 +3,8 @@ import Inventory
 // What a seller passes on from a provider of their own.
 extension Attempt {
     static let unusedMoney = [
-        Attempt("twice, to be refunded if unused") { show, sale in
-            guard sale.level.relaysProviders else { return [] }
-            return show.payments.flatMap { payment in
+        Attempt("twice, to be refunded if unused") { show, _ in
+            show.payments.flatMap { payment in
                 ["pi_1", "pi_2"].map {
                     var report = SettlePayment(payment: payment.id, isPaid: true, reference: $0)
                     report.refundsIfUnused = true
@@ -16,9 +15,8 @@ extension Attempt {
     ]
 
     static let payouts = [[.pending], Payout.Status.allCases].map { statuses in
-        Attempt(statuses.map(\.rawValue).joined(separator: " and ")) { show, sale in
-            guard sale.level.relaysProviders else { return [] }
-            return show.refunds.filter(\.isByHand).flatMap { refund in
+        Attempt(statuses.map(\.rawValue).joined(separator: " and ")) { show, _ in
+            show.refunds.filter(\.isByHand).flatMap { refund in
                 statuses.map {
                     var report = ObserveRefund(refund: refund.id, reference: "re", status: .paidOut)
                     report.payoutStatus = $0

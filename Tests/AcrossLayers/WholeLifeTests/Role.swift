@@ -149,7 +149,7 @@ extension Sale {
                         refund: payment.id.refund, reference: "r",
                         status: role == .repaid ? statuses.succeeded : statuses.failed)))
         case .given: apply(.giveOrder(GiveOrder(order: order, user: "friend")))
-        case .disputed where CommandName.observeDispute.isKnown(at: level):
+        case .disputed:
             let dispute = Dispute(reference: "dp", status: .open, amount: payment.amount)
             apply(.observeDispute(ObserveDispute(payment: payment.id, dispute: dispute)))
         default: break

@@ -36,7 +36,7 @@ struct Round {
         if !sale.deltas.isEmpty { checkFiles(stage) }
     }
 
-    /// Names the place as `KnownBug` does: "giveOrder, archived plain: …".
+    /// Names the place, as in "giveOrder, archived plain: …".
     private mutating func add(_ rule: Violation.Rule, _ what: String, at show: Show? = nil) {
         let context = show.map { ", \($0.phase.rawValue) \($0.setting.rawValue)" } ?? ""
         violations.append(Violation(rule, "\(name)\(context): \(what)"))
@@ -182,9 +182,6 @@ struct Stage {
             let copy = try Files(snapshotOf: files)
             try copy.write(sale.deltas)
             if try copy.started().digest != sale.inventory.digest { return "another state" }
-            if sale.level == .v8, copy.format > Files.releasedFormat {
-                return "format \(copy.format), which the last release can't read"
-            }
             return flaw == nil ? try copy.flaw() : nil
         } catch {
             return "\(error)"

@@ -39,7 +39,7 @@ struct Sale {
         let outcome = inventory.apply(command)
         inventory.endEntry()
         let changed = inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) }
-        violations += audit.take([command], changed, inventory, by: level)
+        violations += audit.take([command], changed, inventory)
         deltas += changed
         return outcome
     }

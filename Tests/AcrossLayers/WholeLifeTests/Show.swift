@@ -14,15 +14,15 @@ enum Phase: String, CaseIterable {
     /// Some of its holds are archived.
     case archiving
     case archived
-    /// Some of its orders are purged.
-    case purging
+    /// Archived, and no refund is due that would keep it from being purged.
+    case purgeable
     case purged
 
     /// Whether the event is archived or beyond, so that no purchase is open.
     var isPast: Bool {
         switch self {
         case .coming, .onSale, .paused, .over, .ended, .cancelled, .woundUp: false
-        case .archiving, .archived, .purging, .purged: true
+        case .archiving, .archived, .purgeable, .purged: true
         }
     }
 }
@@ -42,13 +42,12 @@ enum Setting: String, CaseIterable {
 
     var hasWishes: Bool { self == .wished || self == .ballot }
 
-    func isPossible(in phase: Phase, at level: FeatureLevel) -> Bool {
+    func isPossible(in phase: Phase) -> Bool {
         switch self {
         case .plain, .strict: true
         case .late: phase == .onSale
-        case .wished: level >= .v9 && ![.ended, .archiving, .purging].contains(phase)
-        case .ballot:
-            level >= .v9 && [.coming, .onSale, .paused, .cancelled].contains(phase)
+        case .wished: ![.ended, .archiving, .purgeable].contains(phase)
+        case .ballot: [.coming, .onSale, .paused, .cancelled].contains(phase)
         }
     }
 }
@@ -139,14 +138,10 @@ extension Sale {
                 let refund = refundID(of: order.order.id)
                 apply(.cancelOrder(CancelOrder(order: order.order.id, refund: refund)))
             }
-        case .purging:
-            retire(show, to: .archived)
-            // Later levels purge an event in one step, and its rows once nothing refers to them.
-            guard level < .v9 else { break }
-            apply(.purgeEvent(RetireEvent(event: show.event, ageMinSeconds: 0, limit: 3)))
+        case .purgeable: retire(show, to: .archived)
         case .purged: retire(show, to: nil)
         }
-        if show.phase != .purging, show.phase != .purged { look(at: &show) }
+        if show.phase != .purgeable, show.phase != .purged { look(at: &show) }
     }
 
     /// Ends everything that is open at an event, and archives and purges it up to a stage.

@@ -108,7 +108,9 @@ struct World {
         inventory.endEntry()
         let deltas = inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) }
         for delta in deltas { tables.apply(delta) }
-        #expect(audit.take([command], deltas, inventory, by: level) == [])
+        let violations = audit.take([command], deltas, inventory)
+        // The audit knows only today's rules. `RecordedLogTests` keeps older rules as they are.
+        if level >= .oldestWritten { #expect(violations == []) }
         checkAgreement(predicted, outcome, command)
         return outcome
     }

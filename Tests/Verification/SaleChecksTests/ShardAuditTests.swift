@@ -102,6 +102,10 @@ private struct AuditedShard {
             createdAt: .zero, deadline: .zero, settledAt: nil, reference: "")
     }
 
+    private static let confirmation = FeedRow(
+        index: LogIndex(1), step: 0, at: .zero, kind: .orderConfirmed, orderNumber: 1,
+        subjectNumber: 0, status: .confirmed, seats: [], amount: 20, refunded: 0)
+
     private static func refund(_ number: UInt64, of payment: UInt64) -> RefundRow {
         RefundRow(
             number: number, id: RefundID(group: .first, shard: shard, bits: UInt128(number)),
@@ -225,6 +229,7 @@ private struct AuditedShard {
         changes.seats = [0, 1].map { step($0, .held, version: 1, 1, to: .booked, 1) }
         changes.holds = [hold(1, seats: [0, 1], status: .booked, order: 1)]
         changes.orders = [order(.confirmed)]
+        changes.feed = [confirmation]
         changes.payments = payments
         changes.refunds = refunds
         return rules(changes)
@@ -261,6 +266,7 @@ private struct AuditedShard {
     @Test func aConfirmedOrdersSeatsAreBooked() {
         var changes = RowChanges()
         changes.orders = [Self.order(.confirmed)]
+        changes.feed = [Self.confirmation]
         changes.payments = [Self.payment(1, .succeeded)]
         #expect(Self.rules(changes) == [.bookedOnce])
     }

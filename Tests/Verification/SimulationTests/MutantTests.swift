@@ -138,7 +138,7 @@ import TestSupport
             Regression(mutant: .sellersTypeUnguarded, seed: 58),
             Regression(mutant: .wonDisputeKept, seed: 34),
             Regression(mutant: .renewalPaidAgain, seed: 13553),
-            Regression(mutant: .earlyNoticeDropped, seed: 122),
+            Regression(mutant: .earlyNoticeDropped, seed: 1),
             Regression(mutant: .closedPoolBindsHold, seed: 113),
             Regression(mutant: .allotmentOpenedEarly, seed: 2289),
             Regression(mutant: .bounceNotPassedBack, seed: 26),

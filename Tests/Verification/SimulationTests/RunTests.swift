@@ -1,8 +1,11 @@
+import Inventory
 import NodeCore
 import Primitives
+import Raft
 import SaleChecks
 import Simulation
 import Testing
+import Wire
 
 /// Whole runs. Thousands of seeds are run by the program in an optimised build; these few show
 /// that the tests' build agrees.
@@ -53,6 +56,23 @@ import Testing
         var run = SimulationRun(scenario)
         #expect(run.run().violations == [])
         #expect(run.cluster.provider.log.contains { $0.proof != nil })
+    }
+
+    @Test func seedsUpgradeFromTheOldestLevelThatIsWrittenAndFromNoOther() {
+        let levels = Set((1...128).map { Scenario(seed: $0).limits.featureLevelAtFirst })
+        #expect(levels == [.oldestWritten, .current])
+    }
+
+    @Test func logRisesToTheCurrentLevelOnceEveryNodeHasRestarted() throws {
+        var scenario = Scenario.calm(seed: 1, span: .seconds(4))
+        scenario.limits.featureLevelAtFirst = .oldestWritten
+        scenario.plan = try FaultPlan(
+            parsing: "at 500 kill 1 for 100; at 1500 kill 2 for 100; at 2500 kill 3 for 100")
+        var run = SimulationRun(scenario)
+        #expect(run.run().violations == [])
+        let levels = run.cluster.safety.committed.filter { $0.kind == .commands }
+            .compactMap { CommandBatch.head(of: $0.data)?.level }
+        #expect(Set(levels) == [.oldestWritten, .current])
     }
 
     @Test func theSameScenarioIsTheSameRun() {

@@ -33,7 +33,7 @@ import Testing
         func variants(_ seed: UInt64) -> [Variant] {
             Variant.allCases.filter { $0.isChosen(by: seed) }
         }
-        #expect(variants(122) == [.tills, .variedTills, .upgradeFromLevel11])
+        #expect(variants(122) == [.tills, .variedTills])
         #expect(variants(512) == [.contractOnly, .bank])
         #expect(variants(517) == [.boxOffice])
     }

@@ -84,8 +84,6 @@ extension EventShard {
             case .won: false
             }
         if movesForward { return .perform(DisputePlan(payment: index, disputeIndex: disputeIndex)) }
-        // A planted bug, which only the simulator can switch on.
-        if Mutant.earlyNoticeDropped.isPlanted { return .answer(.done) }
         // A seller passes on notices of any age, so only another amount is a contradiction.
         if command.charge != nil {
             let recorded = disputes[disputeIndex]

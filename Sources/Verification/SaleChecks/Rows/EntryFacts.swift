@@ -2,9 +2,7 @@ import Inventory
 import Primitives
 
 /// What the audits need to know about a log entry besides the rows that it changes: what its
-/// commands asked for, and which rules its feature level has. The feature level is the version of
-/// the rules by which the cluster applies the entry. The feed is the list of changes that shops
-/// read.
+/// commands asked for.
 struct EntryFacts {
     /// The provider's reports on payments.
     var observed: [ObservePayment] = []
@@ -12,38 +10,21 @@ struct EntryFacts {
     var settled: [SettlePayment] = []
     /// How long each shard remembers ended holds, if the entry may make it forget some.
     var windows: [ShardID: Milliseconds] = [:]
-    /// Whether the feed reports changes to orders.
-    var hasFeed = false
-    /// Whether an order must stay for as long as the feed mentions it.
-    var retainsFeedReferences = false
     /// The holds that commands ask for.
     var asked: Set<HoldID> = []
     var amended: Set<HoldID> = []
     /// The amounts that cancellations name, by order.
     var refundsAsked: [OrderID: [Int64]] = [:]
-    /// Whether new seats get the ticket types of those that they replace.
-    var inheritsTypes = false
     /// Each hold's requested options.
     var options: [HoldID: HoldOptions] = [:]
-    /// Whether only an organizer may exchange one user's seats for another user.
-    var keepsHolders = false
-    /// Whether offers to waiting buyers end with their events at the latest.
-    var boundsWishes = false
     /// Holds that need no turn in a waiting room, because a seller amends them, or requests them
     /// without a buyer's waiting room ticket.
     var exemptFromTurns: Set<HoldID> = []
     /// All new holds that sellers request. They may be made after the public sale has ended.
     var requestedBySellers: Set<HoldID> = []
-    /// Holds that sellers amend, from level 12 on. From then, they may also amend the hold of a
-    /// pay-later order, whose seats are kept until its guest pays.
+    /// Holds that sellers amend. They may also amend the hold of a pay-later order, whose seats are
+    /// kept until its guest pays.
     var amendedBySellers: Set<HoldID> = []
-    /// Whether the rules that level 12 added for box offices apply: the feed reports pay-later
-    /// orders, and a lost dispute can still be won.
-    var hasCashierRules = false
-    /// Whether an exchange keeps the sequence in which payments are refunded.
-    var keepsRefundOrder = false
-    /// Whether adding seats to a hold needs a turn in the waiting room, while presale seats don't.
-    var keepsTurns = false
     /// Events that a command cancels at once.
     var cancelled: Set<EventID> = []
     /// Events that a command may have put back on sale.
@@ -54,8 +35,6 @@ struct EntryFacts {
     var activeLimits: [EventID: [UInt32]] = [:]
     /// Whether a command blocks or unblocks seats.
     var blocksSeats = false
-    /// Whether events remember when their date was changed.
-    var storesDateHistory = false
     /// The ages at which commands archive events.
     var archiveAges: [EventID: Milliseconds] = [:]
     var wishing = WishFacts()
@@ -75,18 +54,9 @@ struct EntryFacts {
 }
 
 extension EntryFacts {
-    init(_ commands: [Command], _ inventory: Inventory, by level: FeatureLevel) {
+    init(_ commands: [Command], _ inventory: Inventory) {
         wishing = WishFacts(commands, inventory)
         layout = { inventory.venue($0)?.layout }
-        hasFeed = level >= .v5
-        retainsFeedReferences = level >= .v9
-        keepsHolders = level >= .v9
-        keepsTurns = level >= .v9
-        boundsWishes = level >= .v10
-        inheritsTypes = level >= .v10
-        storesDateHistory = level >= .v11
-        hasCashierRules = level >= .v12
-        keepsRefundOrder = level >= .v12
         for logged in commands {
             switch logged.unattributed {
             case .shard(_, .observePayment(let report)): observed.append(report)
@@ -115,7 +85,7 @@ extension EntryFacts {
             case .shard(_, .amendHold(let amendment)):
                 amended.insert(amendment.hold)
                 if amendment.isBySeller { exemptFromTurns.insert(amendment.hold) }
-                if amendment.isBySeller, hasCashierRules { amendedBySellers.insert(amendment.hold) }
+                if amendment.isBySeller { amendedBySellers.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
             case .shard(_, .cancelOrder(let command)):

@@ -39,7 +39,7 @@ extension EventRow {
     /// - Parameter before: the row before the entry.
     func dateFlaws(after before: EventRow?, at clock: WallTime, _ facts: EntryFacts) -> [Violation]
     {
-        guard facts.storesDateHistory, let before else { return [] }
+        guard let before else { return [] }
         let changedAt = dateHistory?.changedAt
         var flaws: [String] = []
         if content.startsAt != before.content.startsAt || content.endsAt != before.content.endsAt,

@@ -15,14 +15,13 @@ struct FeedAudit {
     ///
     /// - Parameter orders: the orders before the entry.
     mutating func take(
-        _ changes: RowChanges, _ orders: [UInt64: OrderRow], _ facts: EntryFacts
+        _ changes: RowChanges, _ orders: [UInt64: OrderRow]
     ) -> [Violation] {
         for row in changes.feed { lastMention[row.orderNumber] = row.index }
         trimmedThrough = changes.forgottenFeed ?? trimmedThrough
-        var violations = facts.hasFeed ? check(changes, orders) : []
+        var violations = check(changes, orders)
         for number in changes.forgottenOrders {
-            guard let last = lastMention.removeValue(forKey: number), facts.retainsFeedReferences,
-                last > trimmedThrough
+            guard let last = lastMention.removeValue(forKey: number), last > trimmedThrough
             else { continue }
             violations.append(
                 Violation(.feedTells, "order \(number) was purged, and entry \(last) tells of it"))

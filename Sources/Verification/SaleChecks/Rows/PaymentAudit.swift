@@ -9,8 +9,7 @@ extension PaymentRow {
     /// keeps its reason, a closed dispute stays closed, and the feed (the list of changes that
     /// shops read) reports each change of a dispute.
     /// - Parameter feed: the feed rows of the same entry.
-    func flaws(after before: PaymentRow?, told feed: [FeedRow], _ facts: EntryFacts) -> [Violation]
-    {
+    func flaws(after before: PaymentRow?, told feed: [FeedRow]) -> [Violation] {
         var flaws: [Violation] = []
         if let before, !before.status.isOpen, cause != before.cause {
             flaws.append(Violation(.refusalStays, "\(self) after \(before)"))
@@ -19,8 +18,8 @@ extension PaymentRow {
         let areDisputesKept =
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
-                // From feature level 12 on, a lost dispute can still be won.
-                let isReversed = facts.hasCashierRules && (old.status, new.status) == (.lost, .won)
+                // A lost dispute can still be won.
+                let isReversed = (old.status, new.status) == (.lost, .won)
                 return old.reference == new.reference
                     && (old.status == .open || old == new || isReversed)
             }

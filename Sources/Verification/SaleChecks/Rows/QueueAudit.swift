@@ -93,13 +93,12 @@ struct QueueAudit {
     private static func needsTurn(
         _ row: HoldRow, after former: HoldRow?, _ facts: EntryFacts, _ terms: TermsAudit
     ) -> Bool {
-        // From feature level 9 on (`keepsTurns`), added seats need a turn too, and presales and
-        // exchanges need none. Sellers never do.
+        // Added seats need a turn too. Presales, exchanges and sellers need none.
         let added = row.seats.filter { former?.seats.contains($0) != true }
-        let isGrown = facts.keepsTurns && row.status == .held && !added.isEmpty
+        let isGrown = row.status == .held && !added.isEmpty
         let takesSeats = former == nil ? facts.asked.contains(row.id) : isGrown
         return takesSeats && !facts.exemptFromTurns.contains(row.id)
-            && !(facts.keepsTurns && terms.needsNoTurn(row, added))
+            && !terms.needsNoTurn(row, added)
     }
 
     /// Checks the changes of one entry.

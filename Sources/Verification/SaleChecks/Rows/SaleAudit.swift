@@ -27,13 +27,11 @@ package struct SaleAudit {
     ///   - commands: the entry's commands.
     ///   - deltas: the rows that it changes.
     ///   - inventory: the state after the entry. Its counts must match the rows.
-    ///   - level: the entry's feature level.
     /// - Returns: the rules that the entry breaks.
     package mutating func take(
-        _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
-        by level: FeatureLevel = .current
+        _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory
     ) -> [Violation] {
-        let facts = EntryFacts(commands, inventory, by: level)
+        let facts = EntryFacts(commands, inventory)
         var violations = exchanges.take(deltas, facts)
         for delta in deltas {
             guard let slot = inventory.shards.firstIndex(of: delta.shard), slot < shards.count
@@ -61,11 +59,7 @@ package struct SaleAudit {
             }
         }
         violations += checkPayments(facts, deltas, inventory)
-        return reportsKnownFaults
-            ? violations
-            : violations.filter { violation in
-                !KnownBug.all.contains { $0.explains(violation, at: level) }
-            }
+        return reportsKnownFaults ? violations : violations.filter { !$0.isKnown }
     }
 
     /// Checks that a payment ends with its final report, even if that report is refused.

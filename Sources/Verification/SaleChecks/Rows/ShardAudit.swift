@@ -102,12 +102,12 @@ package struct ShardAudit {
         let after = RowsAfterEntry(events: events, seats: seats, holds: holds)
         violations += features.take(delta, after, changedEvents, holdChanges, facts, terms)
         for row in new { violations += terms.check(row, facts) }
-        violations += feed.take(changes, orders, facts)
+        violations += feed.take(changes, orders)
         for row in changes.orders {
             violations += row.feeFlaws(after: orders.updateValue(row, forKey: row.number), facts)
         }
         for row in changes.payments {
-            violations += row.flaws(after: payments[row.number], told: changes.feed, facts)
+            violations += row.flaws(after: payments[row.number], told: changes.feed)
             record(row)
         }
         let confirmedBefore = changes.refunds.map(\.number).filter {

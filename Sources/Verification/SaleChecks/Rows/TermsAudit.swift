@@ -88,7 +88,7 @@ struct TermsAudit {
         allotments.check(hold, holds[hold.number], options?.allotment, expect)
         // Unless the request may hand seats to another user, an exchange must be by the old order's
         // holder.
-        if facts.keepsHolders, options?.exchange?.changesHands == false {
+        if options?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(
                 [holders[order], formerHolders[order]].contains(hold.user),

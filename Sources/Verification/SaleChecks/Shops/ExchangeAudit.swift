@@ -33,8 +33,7 @@ struct ExchangeAudit {
             facts.asked.contains($0.id) && !facts.amended.contains($0.id)
                 && terms[RowKey(shard: $0.id.shard, number: $0.number)] == nil
         }
-        var violations: [Violation] = []
-        if facts.keepsRefundOrder { violations = deltas.flatMap { reorderedFunds(in: $0) } }
+        var violations = deltas.flatMap { reorderedFunds(in: $0) }
         for delta in deltas { record(delta) }
         violations += booked.compactMap(missingPledge)
         for hold in new {
@@ -147,7 +146,7 @@ struct ExchangeAudit {
         }
         // If the buyer chose no types, the new seats must get the types of the old ones.
         let old = formerTypes(of: own, in: hold.id.shard)
-        if facts.inheritsTypes, choices.isEmpty, old.count == hold.firstSeats.count,
+        if choices.isEmpty, old.count == hold.firstSeats.count,
             old.allSatisfy(event.ticketTypes.map(\.id).contains),
             old.sorted() != own.fares.compactMap(\.type).sorted()
         {

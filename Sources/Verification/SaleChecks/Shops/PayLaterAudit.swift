@@ -37,8 +37,7 @@ struct PayLaterAudit {
             let own = payments.filter { $0.orderNumber == row.number }
             let feedRows = changes.feed.filter { $0.orderNumber == row.number }
             let hold = changes.holds.last { $0.number == row.holdNumber }
-            return priceFlaws(of: row, hold)
-                + (facts.hasCashierRules ? feedFlaws(row, orders[row.number], own, feedRows) : [])
+            return priceFlaws(of: row, hold) + feedFlaws(row, orders[row.number], own, feedRows)
         }
     }
 

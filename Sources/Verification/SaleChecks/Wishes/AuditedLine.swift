@@ -224,11 +224,9 @@ struct AuditedLine {
 
     // MARK: the draw
 
-    /// Whether the sale is yet to open. Without an opening time, a pause counts as that from
-    /// feature level 10 on.
+    /// Whether the sale is yet to open. Without an opening time, a pause counts as that.
     private func keepsLobbyOpen(_ event: EventRow, _ entry: Entry) -> Bool {
-        event.content.onSaleAt.map { entry.clock < $0 }
-            ?? (entry.facts.boundsWishes && event.terms?.status == .paused)
+        event.content.onSaleAt.map { entry.clock < $0 } ?? (event.terms?.status == .paused)
     }
 
     /// Checks that nobody could predict the draw, and repeats it once it has happened.
@@ -245,11 +243,10 @@ struct AuditedLine {
         guard let lot = now else { return }
         let isOpen = before?.draw.closedAt == nil
         if entry.isSteady, isSameDraw {
-            // From feature level 10 on (`boundsWishes`), a lobby whose closing time has passed
-            // closes, even if the same entry postpones the sale.
+            // A lobby whose closing time has passed closes, even if the same entry postpones the
+            // sale.
             let wasDue =
-                entry.facts.boundsWishes && formerCount > 0 && former.state != .off
-                && !keepsLobbyOpen(formerEvent, entry)
+                formerCount > 0 && former.state != .off && !keepsLobbyOpen(formerEvent, entry)
             let isLobbyStillOpen = isOpen && !wasDue && keepsLobbyOpen(event, entry)
             // `lot.entries` counts the wishes in the draw. While the lobby is open, every new wish
             // joins it. Afterwards, none does.
@@ -369,13 +366,12 @@ struct AuditedLine {
         expect(offer.user == wish.user, .offerAsWished, "\(offer) is for \(wish)")
         if entry.isSteady {
             let content = event.content
-            // From feature level 10 on, an offer ends when the event begins at the latest, or when
-            // it ends if it has already begun.
+            // An offer ends when the event begins at the latest, or when it ends if it has
+            // already begun.
             let last =
                 entry.clock < content.startsAt
                 ? content.startsAt : content.endsAt ?? content.startsAt
-            var end = entry.clock + .seconds(Int64(row.offerSeconds))
-            if entry.facts.boundsWishes { end = min(end, last) }
+            let end = min(entry.clock + .seconds(Int64(row.offerSeconds)), last)
             // `wonSeats` are seats from the ballot, which uses the prices from its start.
             let hall = wish.wonSeats.isEmpty ? hall : ballot?.hall ?? hall
             expect(

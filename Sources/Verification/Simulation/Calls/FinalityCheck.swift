@@ -90,9 +90,7 @@ struct FinalityCheck {
         else {
             return Violation(.callTakesEffectOnce, "entry \(entry.index.rawValue) repeats \(asked)")
         }
-        if batch.featureLevel >= .v14 {
-            windows[asked.comparable]?[slot].effect = (entry.index, batch.stamp)
-        }
+        windows[asked.comparable]?[slot].effect = (entry.index, batch.stamp)
         return nil
     }
 }
@@ -115,7 +113,7 @@ extension WriteOperation {
 }
 
 extension Command {
-    /// The command without the parts that depend on the feature level, or that the leader chooses.
+    /// The command without the parts that the leader chooses.
     fileprivate var comparable: Command {
         if case .shard(let shard, .cancelOrder(var cancellation)) = self {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
@@ -125,7 +123,6 @@ extension Command {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
             return .shard(shard, .cancelSeats(cancellation))
         }
-        // A leader logs some commands differently at each feature level, so use the oldest form.
-        return planned(at: .v1)
+        return self
     }
 }

@@ -79,7 +79,6 @@ struct ReportCheck {
 
     private(set) var violations: [Violation] = []
 
-    /// - Parameter history: of a cluster that had at least feature level 13 from its start.
     init(_ history: NodeHistory) {
         var verdicts: [Report: Verdict] = [:]
         let intact = Self.intactPayments(in: history)

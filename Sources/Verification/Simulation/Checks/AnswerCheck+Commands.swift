@@ -102,8 +102,7 @@ extension WriteOperation {
 
 extension Command {
     /// This logged command without what the leader has added from its state, so that it equals
-    /// `WriteOperation.command`. Annotations are removed too, because the log has them only if all
-    /// members could read them at that moment.
+    /// `WriteOperation.command`. Annotations are removed too.
     var asAsked: Command {
         switch unattributed {
         case .shard(let shard, .beginPayment(var payment)):
@@ -125,32 +124,21 @@ extension Command {
         }
     }
 
-    /// Returns the command as a leader at this feature level would log it. Below level 12, an
-    /// amendment is marked as a seller's only if it adds seats.
-    func planned(at level: FeatureLevel) -> Command {
-        guard level < .v12, case .shard(let shard, .amendHold(var change)) = self,
-            change.addSeats.isEmpty
-        else { return self }
-        change.isBySeller = false
-        return .shard(shard, .amendHold(change))
-    }
-
-    /// Returns each form in which a leader may have tried this command. `asAsked` has dropped three
+    /// Returns the form in which a leader has tried this command. `asAsked` has dropped three
     /// things that can change an answer, and this puts them back: the API key that sent a cashier's
-    /// report, a payout's method, and a hold's annotations. A leader omits annotations until all
-    /// members can read them, so a hold has both forms.
-    func variants(for operation: Operation) -> [Command] {
+    /// report, a payout's method, and a hold's annotations.
+    func asTried(for operation: Operation) -> Command {
         switch (self, operation) {
         case (.shard(let shard, .settlePayment(let report)), .write(.by(let key, _))):
-            return [.attributed(by: key.owner, shard, .settlePayment(report))]
+            return .attributed(by: key.owner, shard, .settlePayment(report))
         case (.shard(let shard, .observeRefund(var report)), .write(.by(let key, let write))):
             if case .payOutRefund(_, _, let method, _) = write { report.method = method }
-            return [.attributed(by: key.owner, shard, .observeRefund(report))]
+            return .attributed(by: key.owner, shard, .observeRefund(report))
         case (.shard(let shard, .hold(var hold)), .write(.hold(let asked))),
             (.shard(let shard, .hold(var hold)), .write(.by(_, .hold(let asked)))):
             hold.annotations = asked.annotations
-            return asked.annotations == nil ? [self] : [self, .shard(shard, .hold(hold))]
-        case (_, _): return [self]
+            return .shard(shard, .hold(hold))
+        case (_, _): return self
         }
     }
 
@@ -192,7 +180,7 @@ extension Inventory {
         switch command {
         case .shard(let shard, .hold(var hold)):
             guard let exchange = hold.options?.exchange else { break }
-            hold.options?.exchangedTypes = level >= .v10 ? ticketTypes(of: exchange) : []
+            hold.options?.exchangedTypes = ticketTypes(of: exchange)
             // If the old order belongs to another event, a leader turns the exchange into a move,
             // which carries what the new event needs to know about that order.
             if event(hold.event) != nil,

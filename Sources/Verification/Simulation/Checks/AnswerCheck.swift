@@ -55,7 +55,7 @@ package struct AnswerCheck {
     /// The result of applying the log so far.
     package private(set) var inventory: Inventory
     /// The feature level of the last entry that had commands.
-    private var level = FeatureLevel.v1
+    private var level = FeatureLevel.oldestWritten
     /// Answers that were compared with the log's states.
     package private(set) var checkedCount = 0
     private var holdsByIdempotencyKey: [String: HoldView] = [:]
@@ -310,7 +310,7 @@ package struct AnswerCheck {
             // The outcome explains each open call that asked for this command and got this answer.
             for slot in open.indices where !open[slot].isExplained {
                 if case .command(let own, outcome.fingerprint, _) = open[slot].question,
-                    own.planned(at: level) == asked
+                    own == asked
                 {
                     open[slot].isExplained = isSeatLimitRefusalJustified(
                         open[slot].call, at: batch.stamp)
@@ -344,7 +344,7 @@ package struct AnswerCheck {
             holdsByUser[key, default: []].append(wish.id.offeredHold)
         case (.system(.keepWebhook(let notice)), _): keptNotices.insert(notice.bodyHash)
         case (.shard(_, .observeDispute(let report)), .done)
-        where report.dispute.status == .won && level >= .v12:
+        where report.dispute.status == .won:
             wonDisputes[report.payment] = wonDisputes[report.payment] ?? index
         case (_, _): break
         }
@@ -405,16 +405,13 @@ package struct AnswerCheck {
             switch open[slot].question {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
-                let variants = command.variants(for: open[slot].call.operation)
-                // Runs that upgrade begin at feature level 11. A leader then answers by the new
-                // level's rules before any entry has that level, so try those rules too.
-                let levels = level == .v11 ? [level, .v12, .current] : [level]
+                let tried = command.asTried(for: open[slot].call.operation)
+                // After an upgrade, a leader answers by the new level's rules before any entry has
+                // that level, so try those rules too.
+                let levels = level < .current ? [level, .current] : [level]
                 open[slot].isExplained =
-                    variants.contains { variant in
-                        levels.contains {
-                            inventory.answer(to: variant, at: now, by: $0)?.fingerprint
-                                == fingerprint
-                        }
+                    levels.contains {
+                        inventory.answer(to: tried, at: now, by: $0)?.fingerprint == fingerprint
                     } && isSeatLimitRefusalJustified(open[slot].call, at: now)
             case .hold(let hold, let fingerprint):
                 let view = inventory.hold(hold, at: now)

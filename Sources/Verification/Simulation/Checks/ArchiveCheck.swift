@@ -41,8 +41,7 @@ struct ArchiveCheck {
 
     /// Checks an entry that has just been applied, and returns the rules that it breaks.
     mutating func take(
-        _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory,
-        by level: FeatureLevel
+        _ commands: [Command], _ deltas: [ShardDelta], _ inventory: Inventory
     ) -> [Violation] {
         guard let ages else { return [] }
         var flaws = earlySteps(of: commands, ages)
@@ -55,7 +54,7 @@ struct ArchiveCheck {
             let id = row.content.event
             let now = inventory.clock
             // Records when a pause stops keeping an overdue event, unless the event got a new date.
-            if let before = rows.updateValue(row, forKey: id), level >= .v12,
+            if let before = rows.updateValue(row, forKey: id),
                 paused.contains(id), !row.isPaused, before.isOverdue(ages, at: now),
                 row.dateHistory?.changedAt == before.dateHistory?.changedAt
             {

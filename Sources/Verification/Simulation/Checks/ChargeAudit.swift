@@ -36,12 +36,9 @@ package struct ChargeAudit {
             let isForgotten = log.inventory.order(payment.order) == nil
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
             if isForgotten, charge.isReversed { unchecked.insert(payment.order) }
-            // After a won dispute, the order's sum can't be checked in two cases. A payout by hand
-            // may have covered only a part of its refund, and only `Books` knows the amounts. Or
-            // the cluster is at feature level 11, which doesn't book won disputes.
-            if charge.hasWonDispute,
-                log.amountPaidOut(of: id) > 0 || log.inventory.appliedLevel < .v12
-            {
+            // After a won dispute, a payout by hand may have covered only a part of its refund.
+            // Only `Books` knows the amounts, so the order's sum can't be checked here.
+            if charge.hasWonDispute, log.amountPaidOut(of: id) > 0 {
                 unchecked.insert(payment.order)
             }
             orders[payment.order] = log.account(of: id)?.order

@@ -65,11 +65,7 @@ package struct CommittedSale {
             ]
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
-        books?.hasCashierRules = batch.featureLevel >= .v12
-        books?.lateMoney.now = batch.featureLevel >= .v15 ? batch.stamp : nil
-        if batch.featureLevel >= .v13, books?.upgradedAt == nil {
-            books?.upgradedAt = entry.index
-        }
+        books?.lateMoney.now = batch.stamp
         for command in batch.commands {
             // The books apply the command themselves. The result is nil if there are no books.
             if books?.apply(command, to: &inventory, in: entry.index) == nil {
@@ -88,8 +84,8 @@ package struct CommittedSale {
             if case .shard(_, .expireDue) = $0 { true } else { false }
         }
         if hasExpiry, !deltas.isEmpty { expirySteps += 1 }
-        return audit.take(batch.commands, deltas, inventory, by: batch.featureLevel)
-            + archive.take(batch.commands, deltas, inventory, by: batch.featureLevel)
+        return audit.take(batch.commands, deltas, inventory)
+            + archive.take(batch.commands, deltas, inventory)
             + (books?.close(deltas, inventory) ?? [])
     }
 

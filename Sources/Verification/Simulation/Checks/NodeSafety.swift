@@ -23,7 +23,7 @@ package struct NodeSafety {
     /// For each log index, every entry that any node has written there, with the preceding term.
     private var written: [[Written]] = []
     private(set) var lastStamp = WallTime.zero
-    private var storedLevel = FeatureLevel.v1
+    private var lastLevel = FeatureLevel.v1
     private var members: ClusterMembership?
     var clocks = ClockCheck()
     var doubts = DoubtCheck()
@@ -148,7 +148,7 @@ package struct NodeSafety {
         committed = []
         sale = emptySale
         lastStamp = .zero
-        storedLevel = .v1
+        lastLevel = .v1
         members = nil
         for entry in kept { recordCommitted(entry) }
     }
@@ -219,12 +219,10 @@ package struct NodeSafety {
             }
             if stamp < lastStamp { violate(.stampsRise, "\(entry.position) after \(lastStamp)") }
             lastStamp = stamp
-            // The files record a feature level only from level 9 on (`isStored`). A restart may
-            // forget a lower level, so only the recorded ones must never go back.
-            if level < storedLevel {
-                violate(.levelsRise, "\(entry.position) has \(level) after \(storedLevel)")
+            if level < lastLevel {
+                violate(.levelsRise, "\(entry.position) has \(level) after \(lastLevel)")
             }
-            if level.isStored { storedLevel = level }
+            lastLevel = level
         }
         for violation in sale.apply(entry) { violate(violation.rule, violation.what) }
     }

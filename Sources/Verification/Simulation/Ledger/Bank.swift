@@ -28,7 +28,7 @@ struct Bank {
         let recent = cluster.provider.charges.suffix(20)
         let inventory = cluster.safety.sale.inventory
         let books = cluster.safety.sale.books
-        if inventory.appliedLevel.keepsLedger, !recent.isEmpty, notices.count < 4 {
+        if !recent.isEmpty, notices.count < 4 {
             let subjects =
                 switch random.next(below: 8) {
                 case 0: cluster.provider.chargeBack(recent.pick(&random), opens: books != nil)
@@ -75,23 +75,12 @@ struct Bank {
         return [cluster.provider.winDispute(of: lost[index])]
     }
 
-    /// Whether a won dispute isn't recorded yet. At feature level 11, nodes acknowledge such a
-    /// notice but only store it, so an operator sends it again after the upgrade.
-    private static func awaitsUpgrade(_ subject: ProviderNotice.Subject, _ log: CommittedSale)
-        -> Bool
-    {
-        guard let id = subject.wonPayment, let payment = log.inventory.payment(id) else {
-            return false
-        }
-        return log.inventory.order(payment.order) != nil && log.books?.chargedBack(of: id) != 0
-    }
-
     mutating func repeatNotices(_ cluster: inout NodeCluster) {
         // Drops the notices that a node has acknowledged, and sends all others again.
         notices.removeAll { notice in
             notice.requests.suffix(20).contains {
                 if case .outcome? = cluster.replies[$0]?.answer { true } else { false }
-            } && !Self.awaitsUpgrade(notice.subject, cluster.safety.sale)
+            }
         }
         for index in notices.indices {
             let notice = ProviderNotice(

@@ -144,7 +144,7 @@ extension Books {
             let isOnItsWay = payments[refund.payment] == nil && !refund.isPassedOn
             open[id] = isOnItsWay ? refund.row.amount : row?.amount
             if !refund.debt.isSurplus { forSeats += open[id] ?? 0 }
-            guard let row, account.knowsCreditors else { continue }
+            guard let row else { continue }
             // `tenure` is the creditor's index among the people who have had the order.
             let person = holders[refund.debt.tenure]
             expect(
@@ -190,7 +190,7 @@ extension Books {
     /// so.
     func bouncedRefunds(_ inventory: Inventory) -> [RefundID] {
         refunds.values.filter { refund in
-            hasCashierRules && refund.row.status == .due
+            refund.row.status == .due
                 && refund.debt.request.flatMap { inventory.refund($0) }?.status == .confirmed
         }.map(\.row.id).sorted()
     }
@@ -239,17 +239,14 @@ extension Books {
                         let debt = refunds[id]?.debt,
                         change.creditor?.order != debt.order
                             || change.creditor?.user != debt.user
-                                && accounts[debt.order]?.knowsCreditors == true
                     else { continue }
                     flaws.append(
                         Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))
                 }
             }
-            // From feature level 13 on (`upgradedAt`), a closed presale may only refuse a change
-            // that adds one of its seats.
+            // A closed presale may only refuse a change that adds one of its seats.
             if case .write(.by(_, .amendHold(let change))) = call.operation,
                 case .outcome(.refused(.optionRefused(.allotmentClosed)))? = call.answer,
-                let upgradedAt, upgradedAt <= call.from,
                 !change.addSeats.contains(where: Agency.presaleSeats.contains)
             {
                 flaws.append(Violation(.trueRefusal, "\(change) takes no seat of the presale"))

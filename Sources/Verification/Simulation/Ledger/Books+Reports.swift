@@ -57,9 +57,7 @@ extension Books {
                 isSame = !first.differs(from: report.reference, by: cashier)
             }
             let isRepeated = first.status == .succeeded || first.status == .pending && slot != nil
-            expect(
-                !hasCashierRules || isSame && isRepeated, .paidOnce,
-                "\(user) has got \(report) after \(first)")
+            expect(isSame && isRepeated, .paidOnce, "\(user) has got \(report) after \(first)")
             if slot == nil { return }
         }
         if let slot {
@@ -135,7 +133,7 @@ extension Books {
         let dispute = report.dispute
         let former = disputes[id]?[dispute.reference]?.status
         expect(
-            former != nil || payments[id]?.method != "cash" || lateMoney.now == nil,
+            former != nil || payments[id]?.method != "cash",
             .cashUndisputed, "\(report) is recorded for \(id.text)")
         guard former == nil || former != .won && dispute.status != .open else { return }
         disputes[id, default: [:]][dispute.reference] = dispute

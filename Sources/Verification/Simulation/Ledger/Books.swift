@@ -29,9 +29,6 @@ struct Books {
         var formerHolders: [Person] = []
         var wasErased = false
         var isBooked = false
-        /// False if the order changed hands below feature level 12, where the inventory doesn't
-        /// keep the former holder's name.
-        var knowsCreditors = true
         /// What the order's seats are worth now.
         var worth: Int64 = 0
     }
@@ -122,10 +119,6 @@ struct Books {
     /// The holds of exchanges that must inherit their old order's email address, each with its
     /// user's erasure command. After that erasure, there is no address to inherit.
     private var holdsInheritingEmail: [HoldID: ErasePersonalData] = [:]
-    /// Whether the current entry has the rules that level 12 has added for tills.
-    var hasCashierRules = false
-    /// The first entry at feature level 13.
-    var upgradedAt: LogIndex?
     var lateMoney = LateMoneyCheck()
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
@@ -172,7 +165,7 @@ struct Books {
         switch (command, outcome) {
         case (.hold, .hold(let hold, .first)):
             holds[ErasePersonalData(user: hold.user), default: []].insert(hold.id)
-            if hasCashierRules, hold.terms?.formerOrder != nil {
+            if hold.terms?.formerOrder != nil {
                 holdsInheritingEmail[hold.id] = ErasePersonalData(user: hold.user)
             }
         case (.giveOrder(let change), .order):
@@ -229,7 +222,6 @@ struct Books {
         let hasNewUser = (change.user ?? account.user) != account.user
         if isRenamed || hasNewUser {
             account.formerHolders.append(Person(user: account.user, holder: old))
-            if !hasCashierRules { account.knowsCreditors = false }
         } else if change.annotations?.holder == TicketHolder() {
             // An empty holder erases the order's names, including those of former holders.
             account.formerHolders = account.formerHolders.map { Person(user: $0.user) }
@@ -271,7 +263,7 @@ struct Books {
             report.expectedAmount ?? payment.amount == payment.amount, .chargedAsShown,
             "\(order.user) has paid \(report), which is booked as \(payment.amount)")
         expect(
-            !hasCashierRules || !payment.isPayLater || order.event.content.status != .cancelled
+            !payment.isPayLater || order.event.content.status != .cancelled
                 || report.refundsIfUnused == true && !isBooking,
             .termsOfSale, "\(order.user) has paid \(report) for a cancelled show")
     }

@@ -14,8 +14,8 @@ struct LateMoneyCheck {
         let wereSeatsFree: Bool
     }
 
-    /// The time of the current entry. Nil below feature level 15, which has none of these rules.
-    var now: WallTime?
+    /// The time of the current entry.
+    var now = WallTime.zero
     /// The shows whose start was moved, and whether each was paused before that start. The others
     /// aren't judged, because their new date may count as mistyped.
     private var isPostponed: [EventID: Bool] = [:]
@@ -33,7 +33,7 @@ struct LateMoneyCheck {
         if case .observeRefund(let report) = command, report.method == ObserveRefund.sameMoney {
             id = inventory.refund(report.refund)?.payment
         }
-        guard now != nil, let payment = id.flatMap({ inventory.payment($0) }),
+        guard let payment = id.flatMap({ inventory.payment($0) }),
             let order = inventory.order(payment.order)
         else { return nil }
         let event = order.event.content.event
@@ -49,7 +49,6 @@ struct LateMoneyCheck {
     mutating func flaws(
         of command: ShardCommand, _ outcome: Outcome, after before: Before?, _ inventory: Inventory
     ) -> [Violation] {
-        guard let now else { return [] }
         if case .amendEvent(let change) = command, case .event(_, .first) = outcome,
             let start = change.startsAt
         {
@@ -64,17 +63,16 @@ struct LateMoneyCheck {
             return isNamed ? [] : [Violation(.chargeIsNamed, "\(command) leaves \(order.payments)")]
         }
         guard case .settlePayment(let report) = command else {
-            return flaws(ofLateMoney: before, order, isRefundable: true, at: now, inventory)
+            return flaws(ofLateMoney: before, order, isRefundable: true, inventory)
         }
         let isRefundable = report.refundsIfUnused == true && before.payment.amount > 0
         guard case .order = outcome else { return [] }
-        return flaws(ofLateMoney: before, order, isRefundable: isRefundable, at: now, inventory)
+        return flaws(ofLateMoney: before, order, isRefundable: isRefundable, inventory)
             + (isRefundable ? flaws(ofCharge: report, after: before, order) : [])
     }
 
     private func flaws(
-        ofLateMoney before: Before, _ order: OrderView, isRefundable: Bool, at now: WallTime,
-        _ inventory: Inventory
+        ofLateMoney before: Before, _ order: OrderView, isRefundable: Bool, _ inventory: Inventory
     ) -> [Violation] {
         let (payment, show) = (before.payment, before.order.event.content)
         let isPostponed = isPostponed[show.event.event]

@@ -25,9 +25,6 @@ struct LedgerAudit {
         }
         for id in provider.created where isKnown(id) {
             guard let charge = provider.payments[id] else { continue }
-            // Feature level 11 doesn't book won disputes. A cluster can end at that level, because
-            // it upgrades only when all members have, and one may be down for good.
-            if charge.hasWonDispute, inventory.appliedLevel < .v12 { continue }
             let kept =
                 charge.status == .succeeded
                 ? charge.amount - charge.refunded - charge.chargedBack : 0
@@ -64,7 +61,6 @@ struct Accountant: Participant {
     }
 
     mutating func act(_ cluster: inout NodeCluster, _: ArraySlice<NodeSale>) {
-        guard cluster.safety.sale.inventory.appliedLevel.keepsLedger else { return }
         let first = LedgerPage(from: LedgerPosition(at: .zero), limit: random.next(in: 1...60))
         let read: ReadOperation =
             switch request.flatMap({ cluster.replies[$0]?.answer }) {

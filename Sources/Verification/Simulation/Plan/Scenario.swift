@@ -62,11 +62,7 @@ package struct Scenario: Sendable {
         if nodes > 2, !plan.losesDisks, random.next(below: 3) == 0 {
             plan.addAbsences(nodes: nodes, within: span, &random)
         }
-        if random.next(below: 3) == 0 {
-            limits.featureLevelAtFirst = .v3
-            // At this level, nodes keep retrying a failed refund until all are upgraded.
-            clientLoad.hasFailingRefunds = false
-        }
+        if random.next(below: 3) == 0 { limits.featureLevelAtFirst = .oldestWritten }
         for variant in Variant.allCases where variant.isChosen(by: seed) { add(variant, &random) }
     }
 
@@ -260,8 +256,6 @@ package struct ClientLoad: Hashable, Sendable {
     package var misroutedPermille = 250
     /// Whether seats are taken off sale and back.
     package var blocksSeats = true
-    /// Whether the provider fails to refund some payments.
-    package var hasFailingRefunds = true
     /// Whether some events have waiting rooms.
     package var hasCrowds = false
     /// Whether organizers change events while they are sold.

@@ -4,7 +4,7 @@
 // remainder instead, so a new variant leaves the runs of all other seeds as they were.
 //
 // For example, seed 122 is 58 modulo 64, so it has `tills`. It is also 122 modulo 128, so it has
-// `variedTills` and `upgradeFromLevel11`.
+// `variedTills`.
 //
 // The manual's Simulation.md repeats this table, and `VariantTests` compares the two.
 
@@ -19,7 +19,7 @@ import Primitives
 package enum Variant: String, CaseIterable, Sendable {
     case crowds, eventChanges, boxOffice, door, agency, agencyWithEventChanges
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
-    case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
+    case lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
     case hostedCheckout, lateMoney, namedPayments, seatPrices, lowestPrices
     case tornLog, monotonicJumps, unevenBoots, lateFrames, mixedClocks, tearsDuringSale
@@ -41,7 +41,6 @@ package enum Variant: String, CaseIterable, Sendable {
         case .tills: [Remainders([10, 33, 34, 42, 49, 58], modulo: 64)]
         case .variedTills: [Remainders([97, 113, 122], modulo: 128)]
         case .exchangeChains: [Remainders([26], modulo: 128)]
-        case .upgradeFromLevel11: [Remainders([118, 122], modulo: 128)]
         case .lostPaymentProgram: [Remainders([54], modulo: 128)]
         case .providerWindow: [Remainders([6], modulo: 64)]
         case .restoredCluster: [Remainders([38], modulo: 64)]
@@ -113,42 +112,33 @@ extension Scenario {
     /// Changes the scenario as the variant requires.
     mutating func add(_ variant: Variant, _ random: inout PRNG) {
         switch variant {
-        case .crowds:
-            clientLoad.hasCrowds = true
-            limits.featureLevelAtFirst = .current
-        case .eventChanges:
-            clientLoad.changesEvents = true
-            limits.featureLevelAtFirst = .current
-        case .boxOffice:
-            clientLoad.hasBoxOffice = true
-            limits.featureLevelAtFirst = .current
+        case .crowds: clientLoad.hasCrowds = true
+        case .eventChanges: clientLoad.changesEvents = true
+        case .boxOffice: clientLoad.hasBoxOffice = true
         case .door: clientLoad.hasDoor = true
         case .agency:
             clientLoad.hasAgency = true
-            openSalesOftenAtCurrentLevel()
+            openSalesOften()
         case .agencyWithEventChanges: clientLoad.changesEvents = true
         case .twoDevices:
             clientLoad.hasTwoDeviceClient = true
-            openSalesOftenAtCurrentLevel()
+            openSalesOften()
         case .providerChanges: limits.isOwnAtFirst = true
         case .postponements:
             clientLoad.postponesShows = true
             limits.retirement = limits.retirement ?? RetentionPolicy(drawnFrom: &random)
-            openSalesOftenAtCurrentLevel()
+            openSalesOften()
         case .tills: addCashiers()
         case .variedTills: clientLoad.hasVariedCashiers = true
         case .exchangeChains: addExchangeChains()
-        case .upgradeFromLevel11: limits.featureLevelAtFirst = .v11
         case .lostPaymentProgram: limits.losesPaymentProgram = true
-        case .providerWindow:
-            limits.paysInWindow = true
-            limits.featureLevelAtFirst = .current
+        case .providerWindow: limits.paysInWindow = true
         case .restoredCluster: limits.beganWithBackup = true
         case .wishes:
             clientLoad.hasWishes = true
             // Small steps of background work, so that a ballot needs many of them.
             limits.expiryStepMax = min(limits.expiryStepMax, 20)
-            openSalesOftenAtCurrentLevel()
+            openSalesOften()
         case .wishesWithBoxOffice: clientLoad.hasBoxOffice = true
         case .wishesWithCrowds: clientLoad.hasCrowds = true
         case .ownCheckout: addOwnCheckout(&random)
@@ -175,10 +165,9 @@ extension Scenario {
         }
     }
 
-    /// Puts a new event on sale at least every 3 s, and starts the nodes with all features.
-    private mutating func openSalesOftenAtCurrentLevel() {
+    /// Puts a new event on sale at least every 3 s.
+    private mutating func openSalesOften() {
         clientLoad.saleInterval = min(clientLoad.saleInterval, .seconds(3))
-        limits.featureLevelAtFirst = .current
     }
 
     private mutating func addOwnCheckout(_ random: inout PRNG) {
@@ -186,7 +175,6 @@ extension Scenario {
         clientLoad.playsCalls = true
         clientLoad.operationsPerSecond = 10
         clientLoad.saleInterval = .seconds(3)
-        limits.featureLevelAtFirst = .current
         let forEightCalls = 16 * CallMemory.bytesPerCall
         limits.recentCallBytesMax = [forEightCalls, limits.recentCallBytesMax].pick(&random)
         plan.addFreezes(nodes: nodes, within: span, &random)
@@ -202,7 +190,7 @@ extension Scenario {
         // An order needs time for several changes before its event is archived.
         limits.retirement?.archiveAge.rawValue += 3_000
         limits.retirement?.purgeAge.rawValue += 3_000
-        openSalesOftenAtCurrentLevel()
+        openSalesOften()
     }
 
     /// Adds `BackOffice` and its shop to the cashiers. Shows follow each other quickly, and the

@@ -241,8 +241,7 @@ extension SimulationRun {
             repeatNotice(at: cluster.leader ?? NodeID(1))
             cluster.closeCashDesks()
             // Stops repeating the bank's webhooks 20 s before the deadline, so that all attempts of
-            // their calls can end. A won dispute is repeated until the cluster is upgraded, which a
-            // dead member may prevent for ever.
+            // their calls can end.
             if cluster.time + 20_000_000_000 < deadline.end { bank?.repeatNotices(&cluster) }
             if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
                 break
@@ -315,8 +314,7 @@ extension SimulationRun {
             + ShopCheck(cluster.history, answers.inventory).violations
             + ChargeCheck(cluster.history).violations
             + CheckoutCheck(cluster.history, cluster.provider, answers).violations
-            + (scenario.limits.featureLevelAtFirst == .current
-                ? ReportCheck(cluster.history).violations : [])
+            + ReportCheck(cluster.history).violations
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
     }
 }

@@ -55,7 +55,6 @@ struct NodeClient {
     private let misroutedPermille: UInt64
     /// Whether it is also an organizer and a seller.
     private let blocksSeats: Bool
-    private let hasFailingRefunds: Bool
     private let paysInWindow: Bool
     private var random: PRNG
     private var pending: PendingRequest?
@@ -77,7 +76,6 @@ struct NodeClient {
         ttlSeconds = clientLoad.ttlSeconds
         misroutedPermille = UInt64(clientLoad.misroutedPermille)
         blocksSeats = clientLoad.blocksSeats
-        hasFailingRefunds = clientLoad.hasFailingRefunds
         let mean = clientLoad.clients * 1_000_000 / clientLoad.operationsPerSecond
         thinkMicroseconds = mean / 2...mean * 3 / 2
         self.random = random
@@ -208,8 +206,7 @@ struct NodeClient {
         case (8...12, let hold?):
             return .purchase(hold, key: nextKey(), .token(Self.tokens.pick(&random)))
         case (24...25, let hold?):
-            let tokens = Self.newTokens.dropFirst(hasFailingRefunds ? 0 : 1)
-            return .purchase(hold, key: nextKey(), .token(tokens.pick(&random)))
+            return .purchase(hold, key: nextKey(), .token(Self.newTokens.pick(&random)))
         case (26, let hold?):
             let paid = PurchaseForm.paid(
                 method: "cash", reference: "own", amount: amounts[hold] ?? 1, currency: "EUR")

@@ -42,8 +42,7 @@ struct Organizer: Participant {
         case 12:
             let number = random.next(below: 9)
             change.name = "Show \(number)"
-            // Also changes the ticket types or the date. The cluster refuses these changes while
-            // nodes have different feature levels.
+            // Also changes the ticket types or the date.
             if number < 3 {
                 change.ticketTypes = (0..<number).map { TicketType(id: "t\($0)", name: "Type") }
             } else if number < 7 {

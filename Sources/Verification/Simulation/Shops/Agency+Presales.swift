@@ -15,7 +15,7 @@ extension Agency {
     }
 
     /// Returns a request that opens the presale, closes it, or postpones its opening.
-    mutating func changeOfPresale(at sale: NodeSale, level: FeatureLevel) -> WriteOperation {
+    mutating func changeOfPresale(at sale: NodeSale) -> WriteOperation {
         var terms = SetAllotment(event: sale.event, name: Self.presale)
         // `.some(nil)` clears a time, so the presale is open by default. `WallTime(1)` is long
         // past, so it closes the presale at once.
@@ -25,9 +25,7 @@ extension Agency {
             terms.closesAt = WallTime(1)
             terms.afterClosing = .public
         case 1...5: terms.closesAt = WallTime(1)
-        // Only from feature level 13 on. Earlier levels let a hold take presale seats before their
-        // opening if it also has a public seat, which the audit would report.
-        case 6...8 where level >= .v13: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
+        case 6...8: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
         default: break
         }
         return .setAllotment(terms)

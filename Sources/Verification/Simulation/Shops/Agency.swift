@@ -37,9 +37,7 @@ struct Agency: Participant {
             lastPresale = sale.event
             cluster.submit(Self.beginPresale(at: sale), by: &random)
         } else if hasVariedCashiers, step % 8 == 0 {
-            let change = changeOfPresale(
-                at: sales.suffix(Self.salesMax).pick(&random),
-                level: cluster.safety.sale.inventory.appliedLevel)
+            let change = changeOfPresale(at: sales.suffix(Self.salesMax).pick(&random))
             cluster.submit(change, by: &random)
         } else if hasVariedCashiers, step % 8 == 4,
             let change = growth(in: cluster.safety.sale.inventory)

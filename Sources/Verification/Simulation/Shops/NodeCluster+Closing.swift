@@ -16,15 +16,11 @@ extension NodeCluster {
         }
     }
 
-    /// Restarts the nodes that lack the payment program or an upgrade, and `start` gives them both.
-    /// Only that program can end the provider's open payments, and the books only balance once an
-    /// upgraded cluster has recorded the won disputes.
-    mutating func restartOutdatedNodes() {
+    /// Restarts the nodes that lack the payment program, and `start` gives it to them. Only that
+    /// program can end the provider's open payments.
+    mutating func restorePaymentPrograms() {
         losesPaymentProgram = false
-        for id in ids where self[id].isUp {
-            let settings = self[id].configuration
-            let needsUpgrade = safety.sale.books != nil && settings.featureLevel < .current
-            guard needsUpgrade || !settings.hasPaymentProgram else { continue }
+        for id in ids where self[id].isUp && !self[id].configuration.hasPaymentProgram {
             crash(id, .killed)
             start(id)
         }

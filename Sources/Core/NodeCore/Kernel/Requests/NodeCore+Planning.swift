@@ -306,6 +306,8 @@ extension NodeCore {
             }
             return proposal(.observeDispute(command), of: id, .payment)
         case .unmatched:
+            // A planted bug, which only the simulator can switch on.
+            if Mutant.earlyNoticeDropped.isPlanted { return .answer(.outcome(.done)) }
             return storeForOperators(notice)
         }
     }
