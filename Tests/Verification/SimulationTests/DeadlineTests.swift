@@ -35,6 +35,15 @@ import Testing
         #expect(deadline.end == 1_000 + 7 * 10)
     }
 
+    @Test mutating func eachLeaderThatWaitsForASnapshotEarnsOneWaitUpToThree() {
+        for _ in 1...2 { deadline.allowAnotherWait(of: Milliseconds(1), after: Term(1)) }
+        #expect(deadline.end == 1_000 + 1_000_000)
+        for term in 2...9 as ClosedRange<UInt64> {
+            deadline.allowAnotherWait(of: Milliseconds(1), after: Term(term))
+        }
+        #expect(deadline.end == 1_000 + 3_000_000)
+    }
+
     @Test func roundIsLongOnlyIfTheDisksAreSlow() {
         var scenario = Scenario.calm(seed: 1, span: .seconds(1))
         #expect(scenario.roundNanoseconds < 100_000_000)

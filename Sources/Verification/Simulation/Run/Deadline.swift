@@ -18,6 +18,9 @@ struct Deadline {
     private var copied = 0
     /// The steps in which the leader has ended or forgotten holds during the wait.
     var expirySteps = 0
+    /// The time that each term has added through `allowAnotherWait`.
+    private var waits: [Term: UInt64] = [:]
+    private static let waitsMax = 3
 
     /// - Parameter start: the deadline for a cluster that does no such work.
     init(_ start: UInt64, roundNanoseconds: UInt64, backlog: Int, logLengths: [Int]) {
@@ -27,7 +30,15 @@ struct Deadline {
         shortestLogs = logLengths
     }
 
-    var end: UInt64 { start + UInt64(copied + expirySteps) * roundNanoseconds }
+    var end: UInt64 {
+        start + UInt64(copied + expirySteps) * roundNanoseconds + waits.values.reduce(0, +)
+    }
+
+    /// A leader that can't commit before a follower's snapshot has arrived may step down first.
+    /// Nodes in doubt then begin their wait again, because they have had a leader.
+    mutating func allowAnotherWait(of span: Milliseconds, after term: Term) {
+        if waits.count < Self.waitsMax { waits[term] = UInt64(span.rawValue) * 1_000_000 }
+    }
 
     mutating func followCatchUp(_ logLengths: [Int]) {
         for (slot, length) in logLengths.enumerated() {

@@ -54,7 +54,7 @@ extension SimulationRun {
             guard cluster.time < deadline.end else {
                 return cluster.safety.violate(.salesResume, cluster.disagreement)
             }
-            deadline.followCatchUp(cluster.logLengths)
+            extend(&deadline)
             mendLogsIfMostDisksAreLost()
             runWithoutClients(for: Milliseconds(100))
         }
@@ -123,7 +123,7 @@ extension SimulationRun {
     private mutating func awaitLeader(without gone: [NodeID]) {
         var deadline = convergenceDeadline
         while cluster.canElect, cluster.safety.violations.isEmpty {
-            deadline.followCatchUp(cluster.logLengths)
+            extend(&deadline)
             guard cluster.time < deadline.end else {
                 return cluster.safety.violate(
                     .service, "nobody leads without nodes \(gone): \(cluster.disagreement)")
@@ -133,11 +133,23 @@ extension SimulationRun {
         }
     }
 
+    private var mayWaitInDoubt: Bool {
+        cluster.machines.contains { !$0.isUp || $0.lostLog != nil }
+            && cluster.machines.contains { $0.process?.isInDoubt == true }
+    }
+
     private var convergenceDeadline: Deadline {
-        let mayWait =
-            cluster.machines.contains { !$0.isUp || $0.lostLog != nil }
-            && cluster.machines.contains { $0.core?.raft.isInDoubt == true }
-        return deadline(after: Self.convergenceMax + (mayWait ? Self.doubtMax : .zero))
+        deadline(after: Self.convergenceMax + (mayWaitInDoubt ? Self.doubtMax : .zero))
+    }
+
+    private func extend(_ deadline: inout Deadline) {
+        deadline.followCatchUp(cluster.logLengths)
+        if cluster.machines.contains(where: \.awaitsSnapshot), mayWaitInDoubt,
+            let leader = cluster.leader.flatMap({ cluster[$0].process }),
+            !leader.hasCommittedInTerm
+        {
+            deadline.allowAnotherWait(of: Self.doubtMax, after: leader.term)
+        }
     }
 
     /// Late frames count as a fault until they have arrived.
@@ -155,7 +167,7 @@ extension SimulationRun {
         var nodeToRemove: NodeID?
         while cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(200))
-            deadline.followCatchUp(cluster.logLengths)
+            extend(&deadline)
             guard let leader = cluster.leader, let membership = cluster[leader].process?.voterSets
             else { continue }
             if let nodeToRemove, !membership.contains(nodeToRemove) { return }
@@ -229,7 +241,7 @@ extension SimulationRun {
         let earlierSteps = cluster.safety.sale.expirySteps
         cluster.restorePaymentPrograms()
         while cluster.time < deadline.end, cluster.safety.violations.isEmpty {
-            deadline.followCatchUp(cluster.logLengths)
+            extend(&deadline)
             // The nodes agree only once the leader has worked off the holds that are due.
             deadline.expirySteps = cluster.safety.sale.expirySteps - earlierSteps
             if cluster.time >= readmitsAt {
