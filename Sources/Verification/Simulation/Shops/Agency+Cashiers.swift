@@ -208,6 +208,21 @@ extension Agency {
             expectedAmount: hasVariedCashiers && random.next(below: 3) > 0 ? refund.amount : nil)
     }
 
+    /// Pays out a failed refund that a won dispute has since made due again under a new id. A list
+    /// from before the dispute still has the old id, but random cashiers hardly ever choose it.
+    /// The new refund must wait for staff, because `NodeProvider` sends no webhook about a refund
+    /// that it makes while the nodes settle it otherwise.
+    mutating func outdatedPayout(_ log: CommittedSale) -> WriteOperation? {
+        for renewal in log.inventory.dueRefunds() where renewal.isByHand {
+            guard let old = log.books?.refunds[renewal.id]?.original, old != renewal.id,
+                log.books?.refunds[old]?.hasFailed == true,
+                paidFromOutdatedLists.insert(old).inserted
+            else { continue }
+            return .payOutRefund(old, reference: "slip 1")
+        }
+        return nil
+    }
+
     /// Reads the list of open refunds, or an order in that list.
     private mutating func read() -> Operation {
         let key = anyKey()

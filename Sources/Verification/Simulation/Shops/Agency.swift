@@ -18,6 +18,8 @@ struct Agency: Participant {
     let hasVariedCashiers: Bool
     private let namesPayments: Bool
     private var lastPresale: EventID?
+    /// The refunds for which `outdatedPayout` has returned a request.
+    var paidFromOutdatedLists: Set<RefundID> = []
     var random: PRNG
     private(set) var inbox = Inbox()
     private var keys: [IssueKey] = []
@@ -46,6 +48,9 @@ struct Agency: Participant {
         }
         if namesPayments, step % 8 == 2, let refund = namedRefund(cluster.safety.sale.inventory) {
             inbox.expect(cluster.submit(.by(Self.organizer, refund), by: &random))
+        }
+        if hasVariedCashiers, let payout = outdatedPayout(cluster.safety.sale) {
+            cluster.submit(.by(Self.organizer, payout), by: &random)
         }
         if hasCashiers, keys.count >= 2, step % 2 == 0 {
             for operation in workAtCashDesks(sales, cluster.safety.sale) {
