@@ -117,14 +117,13 @@ func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: Describe
         }
         // Safe to skip: only a failed payout may have an empty reference.
         if endpoint == .reportPayout, body["reference"]?.text == "" { continue }
-        // Safe to skip: these fields contradict the others of such a body.
-        if body["blocked"] == .boolean(false), body["allotment"]?.text != nil { continue }
-        if endpoint == .hold, body["code"]?.text != nil { continue }
-        if body["program"]?.text ?? "webhooks" != "webhooks",
-            body["standby"] ?? body["oldest_change_at"] != nil
-        {
-            continue
-        }
+        let isForOtherProgram = body["program"]?.text ?? "webhooks" != "webhooks"
+        let contradictsItself =
+            body["blocked"] == .boolean(false) && body["allotment"]?.text != nil
+            || endpoint == .hold && body["code"]?.text != nil
+            || isForOtherProgram && body["standby"] ?? body["oldest_change_at"] != nil
+        // Safe to skip: no schema can say that these fields contradict the others.
+        if contradictsItself { continue }
         let refusal = try refusal(body, endpoint, bodies)
         #expect(refusal == nil, "\(body): \(refusal?.body ?? "")")
     }

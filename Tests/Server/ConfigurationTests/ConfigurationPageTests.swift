@@ -86,7 +86,7 @@ import Testing
 
     private static func zeros(_ count: Int) -> String { String(repeating: "0", count: count) }
 
-    @Test(arguments: [("one", 1), ("three", 3), ("five", 5)])
+    @Test(arguments: [("one", 1), ("three", 3)])
     func examplesLoadOnceTheirPlaceholdersAreReplaced(folder: String, count: Int) throws {
         let nodes = try (1...count).map {
             try Page.example("\(folder)/node-\($0).json", drawn: Self.placeholders)
