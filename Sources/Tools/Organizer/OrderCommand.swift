@@ -124,9 +124,7 @@ package enum OrderCommand {
     private static func eraseUser(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let user = arguments.positionals[0]
-        if !arguments.has("--yes") {
-            try confirm("Erase the personal data of \(user) for good?", arguments)
-        }
+        try confirm("Erase the personal data of \(user) for good?", arguments)
         try erase(user, client, in: Array(0..<client.groups.count))
         if arguments.form == .text { writeToStandardOutput("erased\n") }
     }

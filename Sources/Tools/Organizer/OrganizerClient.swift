@@ -74,6 +74,12 @@ struct OrganizerClient {
         return answer.status == 200 ? answer.document : nil
     }
 
+    /// The key is derived from the body, so a command with an unknown outcome can safely be run
+    /// again.
+    static func idempotencyKey(of body: [UInt8]) -> String {
+        "shell-" + Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))
+    }
+
     /// Creates a resource, or finds the one that the same request created earlier.
     /// - Parameter key: an explicit idempotency key, to create a second resource from the same
     ///   request.
@@ -81,10 +87,7 @@ struct OrganizerClient {
         _ path: String, _ body: [UInt8], key: String?
     ) throws(CommandError) -> ClusterClient.Answer {
         var call = call(.post, path, body)
-        // The idempotency key is derived from the body, so a command with an unknown outcome can
-        // safely be run again.
-        let digest = Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))
-        call.headers.append(("Idempotency-Key", key ?? "shell-\(digest)"))
+        call.headers.append(("Idempotency-Key", key ?? Self.idempotencyKey(of: body)))
         let answer = try client.answerOfAnyNode(to: call)
         if answer.fields.text("idempotent-replayed") != nil, !answer.isAfterLostAttempt {
             writeToStandardError(

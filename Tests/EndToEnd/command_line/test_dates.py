@@ -41,21 +41,25 @@ def test_a_second_show_in_a_hall_at_one_time_is_pointed_out(cluster):
            "--currency", "EUR", "--price", "S=1", "--starts"]
     cluster.make_event("Elsewhere", HALL, {"S": 1}, starts_at="2999-01-16T22:00:00Z")
     assert first in event_command(cluster, *add, START, answer="no").stderr
+    assert first in event_command(cluster, *add, START, is_refused=True).stderr
     assert cluster.ask("GET", "/events?q=hamlet&consistency=linearizable")["data"] == []
-    assert first in event_command(cluster, *add, "2999-01-16T21:00Z").stderr
+    assert first in event_command(cluster, *add, "2999-01-16T21:00Z", "--yes").stderr
     for _ in range(2):
         late = event_command(cluster, *add, "2999-01-16T22:00Z")
         assert "warning" not in late.stderr
     late = json.loads(late.stdout)["event_id"]
-    assert first in event_command(cluster, "set", late, "--starts", START).stderr
+    for other in (["--max-seats", "2"], ["--key", "second"]):
+        asked = event_command(cluster, *add, "2999-01-16T22:00Z", *other, is_refused=True)
+        assert late in asked.stderr
+    assert first in event_command(cluster, "set", late, "--starts", START, "--yes").stderr
     for edge in ("1970-01-01T00:00Z", "9999-12-31T23:59Z"):
-        event_command(cluster, *add, edge)
+        event_command(cluster, *add, edge, "--yes")
 
 
 def test_postponing_warns_if_sales_still_close_on_the_old_day(cluster):
     event = cluster.make_event("Later", HALL, {"S": 1}, starts_at=START,
                                off_sale_at="2999-01-16T19:00:00Z")
-    moved = event_command(cluster, "set", event, "--starts", "2999-02-16T19:30Z")
+    moved = event_command(cluster, "set", event, "--starts", "2999-02-16T19:30Z", "--yes")
     assert "--off-sale 2999-02-16T19:00" in moved.stderr
     both = ["--starts", "2999-03-16T19:30Z", "--off-sale", "2999-03-16T19:00Z"]
     assert event_command(cluster, "set", event, *both).stderr == ""
@@ -64,19 +68,21 @@ def test_postponing_warns_if_sales_still_close_on_the_old_day(cluster):
 @pytest.mark.parametrize("words", [
     ["set", "--starts"], ["set", "--on-sale"], ["set", "--off-sale"],
     ["allot", "fans", "S-A-1", "--closes-at"]])
-def test_a_time_in_the_past_needs_a_yes_at_a_terminal(cluster, words):
+def test_a_time_in_the_past_needs_a_yes(cluster, words):
     event = cluster.make_event("Mistyped", HALL, {"S": 1}, starts_at=START)
     line, before = [words[0], event, *words[1:], PAST], read(cluster, event)
     assert "in the past" in event_command(cluster, *line, answer="no").stderr
+    assert "Confirm with --yes" in event_command(cluster, *line, is_refused=True).stderr
     assert read(cluster, event) == before
     event_command(cluster, *line, answer="yes")
     assert read(cluster, event) != before
 
 
-def test_resuming_a_show_long_after_its_date_needs_a_yes_at_a_terminal(cluster):
+def test_resuming_a_show_long_after_its_date_needs_a_yes(cluster):
     event = cluster.make_event("Postponed", HALL, {"S": 1}, starts_at=PAST, status="paused")
     event_command(cluster, "resume", event, answer="no")
-    assert "archived" in event_command(cluster, "resume", event).stderr
+    event_command(cluster, "resume", event, is_refused=True)
+    assert "archived" in event_command(cluster, "resume", event, "--yes").stderr
     assert read(cluster, event)["status"] == "on_sale"
 
 

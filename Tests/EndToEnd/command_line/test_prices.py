@@ -79,7 +79,7 @@ def test_a_price_without_effect_gets_a_warning(cluster, tmp_path):
     event = json.loads(add_show(cluster, tmp_path / "seats.csv", SEATS).stdout)["event_id"]
     types = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "C", "prices": {"S": 2000}}]
     cluster.ask("PATCH", f"/events/{event}", {"ticket_types": types})
-    said = run(cluster, "event", "set", event, "--price", "S-A-5..8=10").stderr
+    said = run(cluster, "event", "set", event, "--price", "S-A-5..8=10", "--yes").stderr
     assert "child overrides the price for S-A-5..8" in said and "category Premium" in said
 
 

@@ -38,7 +38,8 @@ def test_a_draft_in_a_later_group_is_listed_and_takes_imported_orders(cluster, t
     event = cluster.group(1).make_event("Draft", HALL, {"S": 1000}, status="paused", listed=False)
     assert event in holdfast(cluster, "event", "list", "--all").stdout
     (tmp_path / "sold.csv").write_text("Order,Seat,Price\nT-1,S-A-1,9.00\n")
-    assert holdfast(cluster, "order", "import", event, tmp_path / "sold.csv").returncode == 0
+    imported = holdfast(cluster, "order", "import", event, tmp_path / "sold.csv", "--yes")
+    assert imported.returncode == 0
     order = json.loads(holdfast(cluster, "order", "show", "T-1", "--json").stdout)
     assert order["order_id"] in holdfast(cluster, "order", "show", order["number"]).stdout
 

@@ -113,7 +113,7 @@ def test_a_dead_node_fails_no_check_of_the_others_settings(site: Machines) -> No
     assert "FAILED nodes" in lines and not lines & {"FAILED provider", "FAILED buyers"}
 
 
-def test_replacing_a_healthy_node_while_another_is_dead_asks_or_warns(site: Machines) -> None:
+def test_replacing_a_healthy_node_while_another_is_dead_needs_a_yes(site: Machines) -> None:
     site.stop("node-3")
     options = ["--url", site.nodes[0], "--key-file", site.dir / "admin-key"]
     status = [HOLDFAST, "cluster", "status", *options]
@@ -130,7 +130,9 @@ def test_replacing_a_healthy_node_while_another_is_dead_asks_or_warns(site: Mach
             keys.write(b"no\n")
             done = attempt(HOLDFAST, "cluster", *words, *options, stdin=screen)
             assert done.returncode == 1 and "Type yes" in done.stdout, done.stdout
-    output = run(HOLDFAST, "cluster", "replace", 2, new, *options, stdin=subprocess.DEVNULL)
+    replace = [HOLDFAST, "cluster", "replace", 2, new, *options]
+    assert "Confirm with --yes" in attempt(*replace, stdin=subprocess.DEVNULL).stdout
+    output = run(*replace, "--yes")
     assert "node 3 is down" in output and "node 2 was removed" in output
 
 

@@ -447,7 +447,7 @@ def test_a_stadiums_orders_are_imported_with_a_kill_in_the_middle(tmp_path: Path
         hall = {"name": "Stadium", "sections": [{"id": "N", "name": "North", "rows": rows}]}
         event = cluster.make_event(
             venue_id=admin.call("POST", "/venues", hall, key="hall").json["venue_id"])
-        command = [HOLDFAST, "order", "import", event, tmp_path / "sold.csv", "--url",
+        command = [HOLDFAST, "order", "import", event, tmp_path / "sold.csv", "--yes", "--url",
                    cluster.nodes[0], "--key-file", cluster.folder / "admin-key"]
 
         def counts() -> Any:

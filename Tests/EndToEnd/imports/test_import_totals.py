@@ -97,20 +97,29 @@ def test_a_mostly_empty_column_is_shown_but_barcodes_are_not(show: Show) -> None
 def test_an_import_asks_once_at_a_terminal_and_checks_the_seats_again(show: Show) -> None:
     before = show.state()
     for refusal in ("no\n", "\x04", "\n"):
-        with at_terminal(show.importing(NIGHTS)) as (screen, answer):
+        with at_terminal(show.asking(NIGHTS)) as (screen, answer):
             assert re.search(r"(?s)Night: Thu 2, Wed 1.*4 seats for 175.00 EUR", screen)
             assert answer(refusal) == 1 and show.state() == before
-    with at_terminal(show.importing(NIGHTS, *THURSDAY[:1], "4")) as (_, answer):
+    with at_terminal(show.asking(NIGHTS, *THURSDAY[:1], "4")) as (_, answer):
         show.hold("S-A-3")
         assert answer("yes\n") == 1 and show.letters().startswith("AAHA")
-    with at_terminal(show.importing(NIGHTS, "--skip", "Night=Wed")) as (screen, answer):
+    with at_terminal(show.asking(NIGHTS, "--skip", "Night=Wed")) as (screen, answer):
         assert "3 seats for 135.00 EUR" in screen and answer("yes\n") == 0
+    assert sorted(show.orders()) == ["1", "3"]
+
+
+def test_a_script_books_nothing_without_both_figures_or_a_yes(show: Show) -> None:
+    before = show.state()
+    done = attempt(*show.asking(NIGHTS), stdin=subprocess.DEVNULL)
+    assert done.returncode == 1 and show.state() == before
+    assert "4 seats for 175.00 EUR" in done.stdout and "Confirm with --yes" in done.stdout
+    run(*show.asking(NIGHTS, "--skip", "Night=Wed", *THURSDAY), stdin=subprocess.DEVNULL)
     assert sorted(show.orders()) == ["1", "3"]
 
 
 @pytest.mark.parametrize("flags", [("--yes",), ("--dry-run",), THURSDAY])
 def test_an_import_asks_nothing_after_these_options(show: Show, flags: tuple[str, ...]) -> None:
-    with at_terminal(show.importing(NIGHTS, "--skip", "Night=Wed", *flags)) as (screen, _):
+    with at_terminal(show.asking(NIGHTS, "--skip", "Night=Wed", *flags)) as (screen, _):
         assert "Type yes" not in screen and re.search(r"amount +135.00 EUR", screen)
 
 
@@ -119,7 +128,7 @@ def test_the_same_figures_hold_after_a_crash_a_repetition_and_an_unimport(show: 
         f"{n},S-A-{n},10,{'Wed' if n > 40 else 'Thu'}\n" for n in range(1, 43))
     flags = ("--skip", "Night=Wed", "--expect-seats", "40", "--expect-total", "400")
     assert show.crash(table, 60, *flags) and 0 < len(show.orders()) < 40
-    with at_terminal(show.importing(table, *flags[:2])) as (screen, _):
+    with at_terminal(show.asking(table, *flags[:2])) as (screen, _):
         assert "40 seats for 400.00 EUR, including orders that are already imported" in screen
     show.load(table, *flags)
     show.load(table)

@@ -250,7 +250,7 @@ def test_a_machine_that_is_down_is_left_out_of_a_renewal_and_caught_up(
         first.run(f"{INSTALL.strip()} --without 10.0.0.3")
         assert "renewed" in network.machines[2].run(served)
         first.run(f"cp tickets/seller-key leaked; {renew_key}; {renew_key} --revoke-old")
-        assert "add --yes" in refused(first, without)
+        assert "Confirm with --yes" in refused(first, without)
         first.run(f"{without} --yes")
         assert status_with(first, "leaked", 2) == "401"
     finally:
@@ -342,7 +342,7 @@ def test_a_restore_leaves_a_dead_member_out_whose_machine_then_rejoins_empty(
     if 3 in network.machines:
         network.cut_power(3)
     first.run("cp tickets/seller-key former-key")
-    restore = "holdfast-install tickets --restore /var/lib/holdfast-backup --open"
+    restore = "holdfast-install tickets --restore /var/lib/holdfast-backup --open --yes"
     assert "add --without 10.0.0.3" in refused(first, restore)
     assert "10.0.0.3 is no member" in first.run(f"{restore} --without 10.0.0.3")
     assert status_with(first, "former-key", 2) == "401"

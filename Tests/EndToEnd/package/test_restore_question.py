@@ -16,9 +16,10 @@ STEPS = """set -euo pipefail
 
 
 @pytest.mark.parametrize(
-    ("typed", "option", "code"), [("no", "", 1), ("yes", "", 0), ("no", "--yes", 0), (None, "", 0)]
+    ("typed", "option", "code"),
+    [("no", "", 1), ("yes", "", 0), ("no", "--yes", 0), (None, "", 1), (None, "--yes", 0)],
 )
-def test_only_a_person_is_asked_before_a_restore_stops_a_shop(
+def test_a_restore_stops_a_shop_only_after_a_yes(
     typed: str | None, option: str, code: int
 ) -> None:
     keyboard, terminal = pty.openpty()

@@ -52,15 +52,16 @@ def restore_from_survivor(network, shop):
 
     # The second machine can't take its data, after the first has.
     fifth.run("touch /var/lib/holdfast")
-    assert "The restore is unfinished" in third.attempt(FROM_SURVIVOR).stdout
+    restore = f"{FROM_SURVIVOR} --yes"
+    assert "The restore is unfinished" in third.attempt(restore).stdout
     for other in ("holdfast-install tickets", FROM_BACKUP):
         assert "was cut short" in third.attempt(other).stdout
     fifth.run("rm /var/lib/holdfast")
     # This time the source has already moved when the command fails.
     fifth.run("systemctl mask holdfast-offsite")
-    assert "The restore is unfinished" in third.attempt(FROM_SURVIVOR).stdout
+    assert "The restore is unfinished" in third.attempt(restore).stdout
     fifth.run("systemctl unmask holdfast-offsite")
-    output = third.run(FROM_SURVIVOR)
+    output = third.run(restore)
     print(output)
     assert identity in third.run("cat /var/lib/holdfast.before-*/holdfast/identity")
     assert "--honour" not in output

@@ -98,10 +98,10 @@ def break_each_program(shop, machine):
 
 def restore_too_early_and_undo_it(shop, machine):
     def until(time):
-        return re.sub(r"\S+$", time.strip(), UNDO_MISTAKE)
+        return re.sub(r"\S+$", time.strip(), UNDO_MISTAKE) + " --yes"
 
     # The restore hangs on this source, until it is interrupted.
-    stuck = machine.attempt(f"mkfifo stuck; timeout -s INT 20 {INSTALL} --restore stuck")
+    stuck = machine.attempt(f"mkfifo stuck; timeout -s INT 20 {INSTALL} --restore stuck --yes")
     assert "as it was" in stuck.stdout
     assert machine.attempt(until("last-week")).returncode == 1
     shop.await_problems()
@@ -111,7 +111,7 @@ def restore_too_early_and_undo_it(shop, machine):
     output = machine.run(until(moment))
     assert "1 order.confirmed" in output
     assert shop.orders[-1] in output and shop.has()[-2:] == [True, False]
-    machine.run(re.search(r"To undo this, run: (.*)", output)[1])
+    machine.run(re.search(r"To undo this, run: (.*)", output)[1] + " --yes")
     assert all(shop.has())
 
 
@@ -154,7 +154,7 @@ def test_a_shop_says_what_breaks_and_survives_its_machine(debian, tmp_path):  # 
     shutil.copytree(old / REMOTE_FOLDER, new / REMOTE_FOLDER)
     with switched_on(new) as shop.machine:
         secrets = f"sk_live_1\nwhsec_1\n{MAIL_PASSWORD}\n"
-        assert "add --restore" in shop.machine.attempt(f"{INSTALL} {OWN_CERTIFICATE}").stdout
+        assert "add --restore" in shop.machine.attempt(f"{INSTALL} {OWN_CERTIFICATE} --yes").stdout
         assert "is restored" in shop.machine.run(f"{REMOTE}\n{BRING_BACK}{RESTORE}", secrets)
         assert all(shop.has()) and call(shop.machine, "/shop")["name"] == "Globe"
         shop.resume()

@@ -1,30 +1,26 @@
 package import Primitives
 package import SystemIO
 
-// Questions that a command asks on the terminal before it acts. `--yes` skips them.
+// Questions that a command asks before it acts. `--yes` answers them. Without it, a command that
+// has no terminal stops, because a script must not go on where a person would have been asked.
 
 /// Asks for confirmation of something that can't be undone. Throws unless the answer is yes.
 package func confirm(_ question: String, _ arguments: ParsedArguments) throws(CommandError) {
-    guard !arguments.has("--yes") else { return }
-    guard isStandardInputTerminal else {
-        throw CommandError(
-            "\(question) This can't be undone. Confirm with --yes. Nothing was done.")
-    }
-    try awaitYes(to: "\(question) This can't be undone.")
+    try awaitYes(to: "\(question) This can't be undone.", arguments)
 }
 
-/// Warns of what is probably a mistake. Only a person is asked, so that scripts keep working.
+/// Warns of what is probably a mistake, and asks whether to go on.
 package func confirm(despite doubts: [String], _ arguments: ParsedArguments) throws(CommandError) {
     for doubt in doubts { writeToStandardError("warning: \(doubt)\n") }
-    if !doubts.isEmpty, arguments.allowsQuestions { try awaitYes(to: "Do you mean this?") }
+    if !doubts.isEmpty { try awaitYes(to: "Do you mean this?", arguments) }
 }
 
-extension ParsedArguments {
-    package var allowsQuestions: Bool { isStandardInputTerminal && !has("--yes") }
-}
-
-/// Asks a question at the terminal. Throws unless the answer is yes.
-package func awaitYes(to question: String) throws(CommandError) {
+/// Throws unless the answer is yes.
+package func awaitYes(to question: String, _ arguments: ParsedArguments) throws(CommandError) {
+    guard !arguments.has("--yes") else { return }
+    guard isStandardInputTerminal else {
+        throw CommandError("\(question) Confirm with --yes. Nothing was done.")
+    }
     writeToStandardError("\(question) Type yes to continue: ")
     guard readLine()?.lowercased() == "yes" else { throw CommandError("Nothing was done.") }
 }

@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Inventory
 import Primitives
 import SystemIO
 
@@ -34,13 +35,25 @@ struct DateWarnings {
     }
 
     /// Warnings for `holdfast event add`.
-    /// - Parameter id: the new event's, if it already exists.
-    func ofNewEvent(_ id: String?) -> [String] {
+    /// - Parameter key: the idempotency key. The event that an earlier run has created with it is
+    ///   no second show, so a script can be repeated.
+    func ofNewEvent(key: String) -> [String] {
         guard let start = typed("--starts"), let venue = arguments.value("--venue") else {
             return []
         }
         return pastTimes
-            + overlappingEvents(in: venue, from: start, to: typed("--ends"), except: id)
+            + overlappingEvents(in: venue, from: start, to: typed("--ends")) {
+                wasCreated($0, with: key)
+            }
+    }
+
+    /// An event's id is derived from its idempotency key and its creator, whom its log names.
+    private func wasCreated(_ id: String, with key: String) -> Bool {
+        let log = try? client.list(path("/events", id, "/log"), [("type", "event.created")])
+        guard let creation = log?.first, let name = creation["key_name"]?.text else { return false }
+        let owner = Owner(name: name, organization: creation["organization"]?.text)
+        let derived = EventID.derived(owner: owner.text, key: key, in: .first, shardCount: 1)
+        return derived.bits == EventID(id)?.bits
     }
 
     /// Warnings for `holdfast event set`, such as an end that stays although the start moves.
@@ -60,7 +73,8 @@ struct DateWarnings {
                 "\(warning) at \(time.text). To move that, too, use "
                     + "\(option) \((time + (start - former)).text)")
         }
-        return warnings + overlappingEvents(in: venue, from: start, to: end, except: id)
+        return warnings
+            + overlappingEvents(in: venue, from: start, to: end) { $0 == id }
     }
 
     /// Warns if resuming a long-past event would get it archived. Recent events cause no warning,
@@ -79,7 +93,8 @@ struct DateWarnings {
     /// Warns of other events in the same venue at the same time. If the list of events can't be
     /// read, there are no warnings, and the command goes on.
     private func overlappingEvents(
-        in venue: String, from start: WallTime, to end: WallTime?, except id: String?
+        in venue: String, from start: WallTime, to end: WallTime?,
+        except isSameShow: (String) -> Bool
     ) -> [String] {
         let end = end ?? min(start + Self.lengthMin, WallTime.rfc3339Range.upperBound)
         var query = [
@@ -91,9 +106,9 @@ struct DateWarnings {
         }
         let events = ((try? client.list("/events", query)) ?? []).map(EventOverview.init)
         return events.compactMap { event in
-            guard let other = event.id, other != id, event.venue == venue,
+            guard let other = event.id, event.venue == venue,
                 event.status != .cancelled, let from = event.startsAt.wallTime, from < end,
-                start < (event.endsAt?.wallTime ?? from + Self.lengthMin)
+                start < (event.endsAt?.wallTime ?? from + Self.lengthMin), !isSameShow(other)
             else { return nil }
             return "\"\(event.name ?? "")\" (\(other)) is in the same venue at "
                 + "\(from.text), so each seat can be sold in both shows"

@@ -31,7 +31,6 @@ struct EventEdit {
         fields.append(.init("currency", .string(currency.code)))
         let client = try OrganizerClient(arguments)
         let change = try edit.prices.change(of: .object(fields), client)
-        try confirm(despite: change.warnings, arguments)
         fields += change.fields
         // A second request sets `off_sale_at`. `OrganizerClient.create` derives the idempotency key
         // from the body, and earlier releases had no `off_sale_at` there. Leaving it out keeps the
@@ -40,19 +39,14 @@ struct EventEdit {
         let offSaleField = offSaleIndex.map { fields.remove(at: $0) }
         // The event is created in the group (cluster) that has its venue.
         let group = GroupID(ofID: venue.utf8)
-        let warnings = DateWarnings(arguments, client, edit.times)
-        // A person is asked before the event is created. A script is only warned, further below.
-        if arguments.allowsQuestions { try confirm(despite: warnings.ofNewEvent(nil), arguments) }
+        let key = arguments.value("--key") ?? OrganizerClient.idempotencyKey(of: jsonBody(fields))
+        let warnings = DateWarnings(arguments, client, edit.times).ofNewEvent(key: key)
+        try confirm(despite: change.warnings + warnings, arguments)
         var answer = try EventPrices.send(fields) {
-            try client.create(path("/events", in: group), $0, key: arguments.value("--key"))
+            try client.create(path("/events", in: group), $0, key: key)
         }
         if let offSaleField, let id = EventOverview(answer.document).id {
             answer = try client.sendWrite(.patch, path("/events", id), jsonBody([offSaleField]))
-        }
-        // Only now is the event's id known. Without the id, a script that runs twice would be
-        // warned that the event overlaps with the one from its first run, which is the same event.
-        if !arguments.allowsQuestions {
-            try confirm(despite: warnings.ofNewEvent(EventOverview(answer.document).id), arguments)
         }
         EventCommand.printEvent(answer, arguments)
     }

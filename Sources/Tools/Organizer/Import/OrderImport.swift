@@ -17,7 +17,8 @@ struct OrderImport {
         var skips: [String]
         var expectedSeats: Int?
         var expectedTotal: String?
-        var allowsQuestions: Bool
+        /// The command line, which may answer the question about the figures.
+        var arguments: ParsedArguments
         var isDryRun: Bool
         var sendsMail: Bool
         var form: ParsedArguments.Form
@@ -81,7 +82,7 @@ struct OrderImport {
                 skips: arguments.values("--skip"),
                 expectedSeats: try arguments.integer("--expect-seats"),
                 expectedTotal: arguments.value("--expect-total"),
-                allowsQuestions: arguments.allowsQuestions,
+                arguments: arguments,
                 isDryRun: arguments.has("--dry-run"), sendsMail: arguments.has("--mail"),
                 form: arguments.form)
             try OrderImport(options: options, client: OrganizerClient(arguments)).run()
@@ -97,7 +98,7 @@ struct OrderImport {
         try check(table, in: file, against: expected)
         var work = try prepare(table, event, hall)
         Self.report(work.plan.notes)
-        if !options.isDryRun, options.allowsQuestions, !expected.confirm(table),
+        if !options.isDryRun, !options.arguments.has("--yes"), !expected.confirm(table),
             !work.plan.orders.isEmpty
         {
             try ask(about: table, work.plan)
@@ -179,7 +180,8 @@ struct OrderImport {
             plan.imported.isEmpty
             ? "" : ", including orders that are already imported (\(plan.imported.count))"
         try awaitYes(
-            to: "The table has \(table.figures)\(earlier). Are these the old system's figures?")
+            to: "The table has \(table.figures)\(earlier). Are these the old system's figures?",
+            options.arguments)
     }
 
     private func readOrders() throws -> [OrderState] {

@@ -171,8 +171,6 @@ final class SSHSite: SiteAccess {
     func confirm(despite doubts: [String]) throws {
         try CommandSupport.confirm(despite: doubts, arguments)
     }
-
-    var hasConsent: Bool { isStandardInputTerminal || arguments.has("--yes") }
 }
 
 extension Certificate {

@@ -17,10 +17,8 @@ protocol SiteAccess {
     func perform(_ step: InstallStep) throws
 
     func say(_ text: String)
-    /// Warns. At a terminal, it also asks, and throws unless the answer is yes.
+    /// Warns, and throws unless the operator agrees.
     func confirm(despite doubts: [String]) throws
-    /// Whether the operator is asked, or has answered with `--yes`.
-    var hasConsent: Bool { get }
 }
 
 /// Looks at a site's machines, makes a plan, checks it, carries it out, and looks again.
@@ -154,10 +152,6 @@ struct SiteInstaller {
             access.say("warning: \(warning)")
         }
         guard !request.isDryRun else { return tellOldPrograms(of: plan) }
-        // Only `--without` may be refused, because released command lines must go on.
-        guard !plan.pausesSales || request.leftOut.isEmpty || access.hasConsent else {
-            throw CommandError("\(pause) To accept that, add --yes")
-        }
         try access.confirm(despite: doubts)
     }
 

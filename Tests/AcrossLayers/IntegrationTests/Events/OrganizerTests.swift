@@ -75,7 +75,8 @@ extension ClusterTests {
                 let hasZones = (try? readFile("/usr/share/zoneinfo/America/New_York")) != nil
                 let summary = try shell.type("event", "show", event)
                 #expect(summary.contains("(2030-01-16 13:30 EST)") == hasZones)
-                let changed = try shell.read("event", "set", event, "--price", "Rang=12.50")
+                let changed = try shell.read(
+                    "event", "set", event, "--price", "Rang=12.50", "--yes")
                 #expect(changed["prices"]?["Parkett"]?.integer == 4_500)
                 let order = try shell.sell(["Parkett-A-1", "Rang-A-3"], of: event, for: 5_750)
                 _ = try shell.type("event", "block", event, "Parkett-A-9")

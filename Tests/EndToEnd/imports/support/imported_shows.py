@@ -41,6 +41,11 @@ class Show:
         return [HOLDFAST, *words, "--url", url or self.cluster.url, "--key-file", key]
 
     def importing(self, table: str | bytes, *flags: str, url: str = "") -> list[object]:
+        consent = [] if "--yes" in flags else ["--yes"]
+        return self.asking(table, *consent, *flags, url=url)
+
+    def asking(self, table: str | bytes, *flags: str, url: str = "") -> list[object]:
+        """An import that may ask whether the figures are right."""
         self.file.write_bytes(table if isinstance(table, bytes) else table.encode())
         return self.command("order", "import", self.id, self.file, *flags, url=url)
 

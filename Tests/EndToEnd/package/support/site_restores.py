@@ -74,7 +74,10 @@ def undo_a_mistake(first, shop):
         assert "Nothing was stopped" in first.attempt(slip).stdout
     first.run("systemctl is-active holdfast")
 
-    output = first.run(re.sub(r"\S+$", moment, FROM_BACKUP))
+    restore = re.sub(r"\S+$", moment, FROM_BACKUP)
+    assert "Confirm with --yes" in first.attempt(restore).stdout
+    first.run("systemctl is-active holdfast")
+    output = first.run(f"{restore} --yes")
     print(output)
     assert first.run("cat tickets/shop-key tickets/hook-secret") == keys
     assert "compare --apply --honour " in output

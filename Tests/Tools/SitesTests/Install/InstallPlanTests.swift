@@ -79,15 +79,14 @@ struct InstallPlanTests {
         #expect(run.stepCount == 0)
     }
 
-    /// Version 0.5 restarted a new node whatever the other members did.
-    @Test mutating func aPauseOfSalesIsOnlyAWarningIfNoMachineIsLeftOut() {
+    @Test mutating func aPauseOfSalesIsAskedAboutEvenIfNoMachineIsLeftOut() {
         let machines = SimulatedMachines(count: 3, bug: nil)
         for (member, machine) in view.included.prefix(2) {
             machines[member.host] = .init(disk: machine, loaded: [.node: machine.files], data: "1")
         }
         request.newNode = 2
         let run = SimulatedRun(number: 1, on: machines, at: Desk(folder.files))
-        #expect(run.install(request)?.has("--yes") != true)
+        _ = run.install(request)
         #expect(run.doubts.contains { $0.has("sales would pause") })
     }
 }

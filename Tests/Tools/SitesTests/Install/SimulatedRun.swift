@@ -19,6 +19,7 @@ final class SimulatedRun: SiteAccess {
     let machines: SimulatedMachines
     let desk: Desk
     var hasConsent = false
+    private var leavesOut = false
     /// Called wherever a real run can be disturbed. It may throw, as if the installer were killed.
     var disturb: (SimulatedRun) throws -> Void = { _ in }
     private(set) var connected: [String] = []
@@ -40,6 +41,7 @@ final class SimulatedRun: SiteAccess {
 
     /// - Returns: the error, if the run has failed.
     func install(_ request: InstallRequest) -> String? {
+        leavesOut = !request.leftOut.isEmpty
         defer {
             for host in connected where machines[host].lock == number { machines[host].lock = nil }
         }
@@ -129,7 +131,13 @@ final class SimulatedRun: SiteAccess {
 
     func say(_ text: String) { output.append(text) }
 
-    func confirm(despite doubts: [String]) { self.doubts += doubts }
+    /// The operator agrees to everything, except that leaving a machine out may pause sales only
+    /// with `hasConsent`.
+    func confirm(despite doubts: [String]) throws {
+        self.doubts += doubts
+        let pauses = doubts.contains { $0.has("sales would pause") }
+        if pauses, leavesOut, !hasConsent { throw CommandError("no consent") }
+    }
 
     // MARK: acting
 
