@@ -133,7 +133,7 @@ def test_webhooks_have_standbys_and_are_sent_one_at_a_time_unless_you_ask(tmp_pa
         settings = next((tmp_path / name).rglob("holdfast-webhooks/settings")).read_text()
         return settings.split("/cursor")[1].strip('"\n').split()
 
-    two = ["--node", "10.0.0.1", "--node", "10.0.0.2"]
+    two = ["--node", "10.0.0.1", "--node", "10.0.0.2", "--payments", "own"]
     assert options("two", *two) == ["--standby"]
     assert options("asked", *two, "--at-once", 50) == ["--standby", "--at-once", "50"]
     assert options("shop", "--shop", "example.org", "--payments", "own") == []

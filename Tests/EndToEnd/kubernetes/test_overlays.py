@@ -135,5 +135,6 @@ def test_every_block_of_commands_in_the_manual_has_a_test():
 def test_edges_file_for_two_groups_is_what_new_cluster_writes(tmp_path):
     text = (ROOT / "cluster-configs/kubernetes/two-groups/group-0/holdfast-groups.conf").read_text()
     nodes = [f"--node={host}" for host in dict.fromkeys(re.findall(r"server (\S+):8101", text))]
-    run(PROGRAMS / "holdfast", "new-cluster", "--groups", 2, *nodes, "--dir", tmp_path / "new")
+    options = ["--groups", 2, "--payments", "own", "--dir", tmp_path / "new"]
+    run(PROGRAMS / "holdfast", "new-cluster", *nodes, *options)
     assert (tmp_path / "new/edge/holdfast-groups.conf").read_text() == text

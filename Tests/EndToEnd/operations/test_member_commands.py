@@ -9,7 +9,7 @@ import holdfast
 import pytest
 from cluster import PATIENCE_SECONDS, wait_until
 from commands import HOLDFAST, PATIENT, attempt, released_program, run, running
-from node_configs import TWO, change, read
+from node_configs import MACHINES, TWO, change, read
 from ports import reserve_base_port
 
 OWN_SETTINGS = {"node_id", "data_dir", "http_listen", "raft_listen", "http_url", "members"}
@@ -32,10 +32,10 @@ def new_node(model, folder, address="10.0.0.9", node=9):
     "options",
     [
         TWO,
-        [*TWO, "--payments", "own"],
-        [*TWO, "--payments", "stripe", "--groups", "2"],
+        [*MACHINES, "--payments", "own"],
+        [*MACHINES, "--payments", "stripe", "--groups", "2"],
         ["--shop", "example.org", "--payments", "razorpay"],
-        [word for number in range(1, 8) for word in ("--node", f"10.0.1.{number}")],
+        [*TWO, *(f"--node=10.0.1.{number}" for number in range(1, 6))],
     ],
     ids=["simulated", "own", "groups", "shop", "seven"],
 )

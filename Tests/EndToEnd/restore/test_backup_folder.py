@@ -195,7 +195,7 @@ def test_a_restore_never_suggests_deleting_data(shop, folder):
 
 
 def test_the_backups_of_two_groups_can_share_a_machine(tmp_path):
-    hosts = ["--node", "10.0.0.1", "--node", "10.0.0.2"]
+    hosts = ["--node", "10.0.0.1", "--node", "10.0.0.2", "--payments", "own"]
     steps = run(HOLDFAST, "new-cluster", *hosts, "--groups", 2, "--dir", tmp_path / "new")
     files = list(tmp_path.glob("new/group-*/backup/holdfast-backup/settings*"))
     assert sorted(file.name for file in files) == ["settings", "settings@1"]

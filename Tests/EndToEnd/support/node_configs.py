@@ -4,7 +4,8 @@ import json
 import re
 
 # The arguments that make `holdfast new-cluster` write two nodes.
-TWO = ["--node", "10.0.0.1", "--node", "10.0.0.2"]
+MACHINES = ["--node", "10.0.0.1", "--node", "10.0.0.2"]
+TWO = [*MACHINES, "--payments", "simulated"]
 
 
 def read(config):

@@ -65,7 +65,7 @@ struct NewClusterTests {
     /// Debian resolves a machine's own name to 127.0.1.1, which the other nodes can't reach.
     @Test(arguments: [("alpha", "0.0.0.0:10100"), ("10.0.0.1", "10.0.0.1:10100")])
     func theSimulatedProviderListensForAllNodes(_ host: String, _ address: String) throws {
-        let cluster = try cluster(["--node", host, "--node", "beta", "--node", "gamma"])
+        let cluster = try cluster(["--node", host, "--node", "beta", "--payments", "simulated"])
         let settings = cluster.files.first { $0.path.hasSuffix("/settings") }
         #expect(settings?.text.contains(" --listen \(address) ") == true)
         #expect(cluster.files[0].text.contains(#""url": "http://\#(host):10100""#))
@@ -111,7 +111,7 @@ struct NewClusterTests {
             ["--node", "fd00::1"], ["--node", "a:x"],
             ["--node", "http://a"], ["--kubernetes", "--node", "a"],
             ["--node", "a", "--edge", "b"],
-            ["--node", "a", "--payments", "cash"],
+            ["--node", "a", "--payments", "cash"], ["--node", "a", "--node", "b"],
         ])
     func invalidNewClusterArgumentsAreRefused(_ argumentList: [String]) {
         #expect(throws: CommandError.self) { try cluster(argumentList) }

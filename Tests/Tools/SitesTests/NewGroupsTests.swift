@@ -71,7 +71,7 @@ struct NewGroupsTests {
     /// The new group would take the other's number, and its place at the edge.
     @Test func aRunningGroupCannotBeLeftOut() throws {
         let folder = try TemporaryDirectory()
-        let options = ["--groups", "2", "--dir", folder.file("all")]
+        let options = ["--groups", "2", "--payments", "own", "--dir", folder.file("all")]
         #expect(NewClusterCommand.command.run(nodes(1...2) + options) == 0)
         let beside = (0...1).map {
             ["--beside", folder.file("all/group-\($0)/node-1/holdfast/node.json")]

@@ -43,7 +43,7 @@ package enum NewClusterCommand {
         .option(
             "--payments WORD",
             "who takes the money. `own` is your shop or box office. With `simulated`, every card",
-            "works and no money moves. It is the default without --shop and --domain. With",
+            "works and no money moves. It is the default only for a trial on one machine. With",
             "--kubernetes, the overlay has the default"
         ).repeatable.choices(["own", "stripe", "razorpay", "simulated"]),
         .option(
@@ -98,12 +98,12 @@ package enum NewClusterCommand {
         Subcommand(
             "new-cluster", "write the configurations, secrets and keys of a new cluster",
             forms: [
-                "--node HOST[:PORT]... [OPTIONS]",
+                "--node HOST[:PORT]... --payments WORD [OPTIONS]",
                 "--shop DOMAIN --payments WORD [OPTIONS]",
                 "--kubernetes [--payments WORD | --beside FILE] [--dir DIR]",
             ], description: description, parameters: parameters,
             examples: [
-                "holdfast new-cluster --node 10.0.0.1 --node 10.0.0.2 --node 10.0.0.3",
+                "holdfast new-cluster --payments own --node alpha --node beta --node gamma",
                 "holdfast new-cluster --shop tickets.example.org --payments own",
             ]
         ) { arguments in
@@ -196,6 +196,12 @@ extension NewCluster {
         guard site == nil || arguments.value("--payments") != nil else {
             throw .misused(
                 "--domain needs --payments own, stripe or razorpay, or simulated for a trial")
+        }
+        let isOnOneMachine = Set(nodes.map(\.host)).count <= 1
+        guard isOnOneMachine || templateGroup != nil || arguments.value("--payments") != nil else {
+            throw .misused(
+                "nodes on several machines need --payments own, stripe or razorpay, or simulated "
+                    + "for a trial")
         }
         origins = arguments.values("--origin")
         if let text = origins.first(where: { WebOrigin($0) == nil || !NewShop.isSafeInQuotes($0) })
