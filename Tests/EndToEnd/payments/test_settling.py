@@ -554,13 +554,22 @@ def test_an_export_that_cannot_show_a_chargeback_is_compared_without_it(books):
     books.charge = f"order_{next(numbers)}"
     books.dispute(books.sell(), "lost", 3000)
     for export in [(RAZORPAY, "pay_1,40,EUR,captured,$,0"),
-                   ("id,Amount,Amount Refunded,Currency,PaymentIntent ID", "ch_1,40,0,eur,$"),
                    (STRIPE, "ch_1,40,0,eur,Paid,$,30,prevented"),
                    (STRIPE, "ch_1,40,30,eur,Paid,$,30,prevented")]:
         books.export(*export)
         books.assert_settled(1000)
     books.export(RAZORPAY, "pay_1,40,EUR,captured,$,5")
     books.line("provider 35.00 EUR, ledger 40.00 EUR")
+
+
+@pytest.mark.parametrize(("export", "column"), [
+    (("id,Amount,Amount Refunded,Currency,PaymentIntent ID", "ch_1,40,0,eur,$"), "Dispute Status"),
+    (("id,amount,currency,status,order_id", "pay_1,40,EUR,captured,$"), "Amount Refunded")])
+def test_an_export_without_the_columns_for_lost_money_is_no_agreement(books, export, column):
+    books.charge = f"order_{next(numbers)}"
+    books.sell()
+    books.export(*export)
+    books.line(f"lacks {column}; export all columns")
 
 
 @pytest.mark.parametrize(("export", "choice"), [
@@ -580,7 +589,7 @@ def test_a_row_without_an_id_stops_neither_the_comparison_nor_the_repair(books):
                    (f"{STRIPE},holdfast_attempt (metadata)", ",40,0,eur,Paid", "ch_1,40,0,eur,,$")]:
         books.export(*export)
         warning = "warning: payments.csv, line 2 has no id, and isn't compared\n"
-        assert books.type(f"holdfast reconcile payments.csv {books.options}") == warning
+        assert books.type(f"holdfast reconcile payments.csv {books.options}", 3) == warning
         text = books.type("holdfast order compare payments.csv")
         assert warning in text and "0 lines need your attention" in text
 

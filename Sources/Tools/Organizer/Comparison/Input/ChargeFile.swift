@@ -47,8 +47,8 @@ struct ChargeFile {
     private(set) var isBlank = false
     /// The columns that the provider can export, and without which charges may seem to differ.
     private(set) var missingColumns: [String] = []
-    /// Whether a charge is disputed, and the file doesn't say how that has ended.
-    private(set) var hasUnknownOutcome = false
+    /// Whether one of those columns is needed to see all the money that has gone back.
+    private(set) var hidesLosses = false
     /// The charges that the file lacks although it has their refunds, as a month's export does.
     private(set) var chargesWithOnlyRefunds: [String] = []
     /// One for each row without an id.
@@ -104,6 +104,7 @@ struct ChargeFile {
     private mutating func readExport(_ table: ChargeTable, _ path: String) throws(CommandError) {
         let columns = try DashboardColumns(table.names, path, for: purpose, words)
         missingColumns = columns.missing
+        hidesLosses = columns.hidesLosses
         // One id of theirs is enough, because the export may also have a line with totals.
         var isTheirs: Bool?
         try table.forEachRow(of: path) { row in
@@ -111,7 +112,6 @@ struct ChargeFile {
             guard let id = row["id", "payment_id"] else { return warnOfMissingID(row, path) }
             isTheirs = isTheirs == true || columns.isTheirs(id, row)
             let charge = try columns.charge(id, row)
-            if row.status == "disputed", row["dispute_status"] == nil { hasUnknownOutcome = true }
             if purpose == .repair, columns.identifiesForeignCharges, !charge.isOurs {
                 foreignCount += 1
             } else {

@@ -8,6 +8,8 @@ struct DashboardColumns {
     /// Whether a charge without a Holdfast id certainly wasn't made by a cluster.
     let identifiesForeignCharges: Bool
     let missing: [String]
+    /// Whether Stripe's table lacks the chargebacks, or Razorpay's the partial refunds.
+    let hidesLosses: Bool
     /// The columns in which a shop's own checkout may have put the payment's id.
     private let metadata: [String]
     private let hasStripesColumn, hasIntents, hasOrders, hasDisputes: Bool
@@ -58,6 +60,7 @@ struct DashboardColumns {
         metadata = names.filter { $0.hasSuffix("(metadata)") && $0 != Self.ourIDKey }
         let useful = hasOrders ? ["Amount Refunded"] : ["PaymentIntent ID", "Dispute Status"]
         missing = useful.filter { !names.contains($0.asWord) }
+        hidesLosses = hasOrders ? !missing.isEmpty : !hasDisputes
         // Razorpay's report says `Payment ID`, and only its status shows what was refunded.
         let refunds = hasOrders ? [] : [["amount_refunded"]]
         for choices in [["id", "payment_id"], ["currency"]] + refunds

@@ -25,7 +25,10 @@ package enum ReconcileCommand {
     package static var command: Subcommand {
         Subcommand(
             "reconcile", "compare a payment provider's export with the ledger",
-            description: "It prints a line for each difference, and then exits with 3.",
+            description: """
+                It prints a line for each difference, and then exits with 3. It also does so if a
+                row has no id, or if the export lacks the columns that show chargebacks or refunds.
+                """,
             parameters: parameters + Parameter.client,
             examples: [
                 "holdfast reconcile payments.csv --provider stripe --from 2027-01-01T00:00Z"
@@ -63,10 +66,12 @@ package enum ReconcileCommand {
         } else {
             writeToStandardOutput(found.map { $0.line.lineForTerminal + "\n" }.joined())
         }
-        if !found.isEmpty || file.hasUnknownOutcome, !file.missingColumns.isEmpty {
+        if !found.isEmpty || file.hidesLosses, !file.missingColumns.isEmpty {
             warn("\(path) lacks \(file.missingColumns.joined(separator: ", ")); export all columns")
         }
-        return found.isEmpty ? ExitCode.success : differenceExitCode
+        // What couldn't be compared isn't known to agree.
+        let agrees = found.isEmpty && file.warnings.isEmpty && !file.hidesLosses
+        return agrees ? ExitCode.success : differenceExitCode
     }
 
     private static func period(_ arguments: ParsedArguments) throws -> Reconciliation.Expectation {
