@@ -250,7 +250,9 @@ struct ImportFence {
             guard opensSoon, !hasClosed else { continue }
             throw CommandError(
                 "\(reason) from an open allotment; first run "
-                    + "`holdfast event allot \(shellLine([id, terms.name])) --opens-at none`")
+                    + "`holdfast event allot "
+                    + shellLine(positionals: [id, terms.name], options: ["--opens-at", "none"])
+                    + "`")
         }
     }
 

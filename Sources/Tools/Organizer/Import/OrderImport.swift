@@ -255,7 +255,8 @@ struct OrderImport {
             Self.report([
                 "\(left.count) seats of an unfinished or mistaken import aren't in this table, "
                     + "and stay off sale. Import their table again. If they aren't sold, run "
-                    + "`holdfast event unblock \(shellLine([event.id] + left))`, and repeat this "
+                    + "`holdfast event unblock \(shellLine(positionals: [event.id] + left))`, "
+                    + "and repeat this "
                     + "import"
             ])
         }

@@ -211,7 +211,9 @@ package enum RestoreCommand {
             "Sales are paused. Once you know who has paid since (`holdfast order compare`), run\n"
             + "these commands where your `admin-key` is:\n"
             + paused.map {
-                "  holdfast event resume \($0.id.text) \(options)   # \($0.name.lineForTerminal)\n"
+                // The name is quoted, because an interactive zsh knows no comments.
+                "  holdfast event resume \($0.id.text) \(options)   "
+                    + "# \(shellLine([$0.name.lineForTerminal]))\n"
             }.joined()
     }
 }

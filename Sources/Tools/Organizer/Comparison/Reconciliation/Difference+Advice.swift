@@ -156,10 +156,11 @@ extension Reconciliation.Difference {
     private func dispute(
         _ id: String, _ status: Dispute.Status, _ amount: Int64, of payment: LedgerPayment?
     ) -> String {
-        let target = payment.map { "\($0.orderNumber) \($0.id)" } ?? "ORDER PAYMENT"
+        let target = payment.map { [$0.orderNumber, $0.id] } ?? ["ORDER", "PAYMENT"]
         let sum = payment == nil ? "SHARE" : text(amount)
-        return "dispute \(target) \(shellLine([id])) \(status.rawValue) \(sum)"
-            + (isExternal ? "" : " --secret-file SECRET_FILE")
+        let options = isExternal ? [] : ["--secret-file", "SECRET_FILE"]
+        return "dispute "
+            + shellLine(positionals: target + [id, status.rawValue, sum], options: options)
     }
 
     private func run(_ verbs: String...) -> String { run(verbs) }

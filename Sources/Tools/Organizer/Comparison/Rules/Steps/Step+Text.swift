@@ -11,9 +11,9 @@ extension Step {
             let fee = refund.map { " with --refund \(order.currency.text($0))" } ?? ""
             return "cancel \(part)\(order.id) again\(fee)"
         case .refund(let order, let amount, let stage, let payment):
-            let words = [order.id, order.currency.text(amount), "--key", stage.refundKey]
+            let options = ["--key", stage.refundKey] + (payment.map { ["--payment", $0] } ?? [])
             return "record again what was given back"
-                + Self.run("order refund", words + (payment.map { ["--payment", $0] } ?? []))
+                + Self.run("order refund", [order.id, order.currency.text(amount)], with: options)
         case .give(let order, let holder):
             return "give \(order.id) to \(holder.user) again" + change(order)
         case .annotate(let order, _): return "change \(order.id) again" + change(order)
@@ -28,7 +28,8 @@ extension Step {
             ]
             .flatMap { name, value in value.map { [name, $0] } ?? [] }
             let sum = order.currency.text(paid.payment?.amount ?? paid.amount)
-            return "record that it was paid" + Self.run("order paid", [order.id, sum] + options)
+            return "record that it was paid"
+                + Self.run("order paid", [order.id, sum], with: options)
         case .release(let order):
             return "release the unpaid order" + Self.run("order release", order.id)
         case .honour(let booking, let isKept): return booking.text(isKept: isKept)
@@ -42,8 +43,8 @@ extension Step {
             let sum = order.currency.text(dispute.amount)
             return "record the dispute"
                 + Self.run(
-                    "order dispute", order.id, payment, dispute.id, dispute.status.rawValue, sum,
-                    "--secret-file", "webhook-secret")
+                    "order dispute", [order.id, payment, dispute.id, dispute.status.rawValue, sum],
+                    with: ["--secret-file", "webhook-secret"])
         case .changeEvent: return "change this event again" + send
         case .changeVenue: return "change this venue again" + send
         case .block(let id, let seats, let use):
@@ -76,8 +77,10 @@ extension Step {
     }
 
     /// The end of a line that names a command of `holdfast`.
-    private static func run(_ verb: String, _ arguments: [String]) -> String {
-        "; run: holdfast \(verb) \(shellLine(arguments))"
+    private static func run(_ verb: String, _ arguments: [String], with options: [String] = [])
+        -> String
+    {
+        "; run: holdfast \(verb) \(shellLine(positionals: arguments, options: options))"
     }
 }
 
@@ -112,13 +115,4 @@ extension Seller {
     var hint: String {
         ". By hand, add " + headers.map { "\"\($0.name): \($0.value)\"" }.joined(separator: " and ")
     }
-}
-
-/// The words, quoted for pasting into a shell.
-func shellLine(_ arguments: [String]) -> String {
-    arguments.map { argument in
-        let isPlain = argument.allSatisfy { $0.isLetter || $0.isNumber || "_-./:".contains($0) }
-        return isPlain && !argument.isEmpty
-            ? argument : "'\(argument.replacing("'", with: #"'\''"#))'"
-    }.joined(separator: " ")
 }
