@@ -2,14 +2,17 @@
 // token carry it, so that an edge can cache maps and lists.
 import { call, everyCall } from "../common/api.js";
 import { inGroupOf } from "../common/groups.js";
-import { areReadsOpen, isOpenSale } from "../common/settings.js";
+import { areReadsOpen, isOpenSale, sendsMail } from "../common/settings.js";
 import { formerEvents, keepSession, session, userID } from "./memory.js";
 
 const tokenPlace = "holdfast/token";
 const former = formerEvents();
 /** The paths that need no token with the setting `open_reads`. */
 const openReads = new RegExp("^/(groups|shop|events(/\\w+(/(seatmap|stream|queue|wishes))?)?"
-  + "|venues/\\w+(/drawing)?|orders/\\w+)(\\?|$)");
+  + `|venues/\\w+(/drawing)?${sendsMail ? "|orders/\\w+" : ""})(\\?|$)`);
+/** "View or print" on the organizer's page opens an order with a copy of that page's storage. */
+const staffKey = () =>
+  location.hash.startsWith("#order/") ? sessionStorage.getItem("holdfast-organizer-key") : null;
 
 /** Takes a token from the end of the address, so that it isn't shared with the link. */
 export function takeToken() {
@@ -18,7 +21,7 @@ export function takeToken() {
     sessionStorage.setItem(tokenPlace, token);
     history.replaceState(null, "", location.pathname + location.search + view);
   }
-  everyCall.key = isOpenSale ? "" : sessionStorage.getItem(tokenPlace) ?? "";
+  everyCall.key = isOpenSale ? "" : staffKey() ?? sessionStorage.getItem(tokenPlace) ?? "";
   if (areReadsOpen) everyCall.openReads = openReads;
   // first.js has asked without the token.
   if (everyCall.key && !areReadsOpen) window.firstCalls?.clear();

@@ -141,7 +141,7 @@ export async function showOrder(main, [id, occasion], signal) {
     : order.confirmed_at && order.seats.length > 0 && mayUndo(order) ? [order] : [];
   fill(main,
     reservationCard(order, dates, venue) || occasion === "sold" && isValid && receipt(sold),
-    make("div", {}, title(buyerOf(order), isValid && link("View or print", `/#order/${id}`)),
+    make("div", {}, title(buyerOf(order), isValid && printLink(id)),
       hint(make("span", {}, badge, " ",
         make("a", { href: `#show/${show.event_id}/orders` }, show.name),
         ` · ${when(show.starts_at, show.time_zone)}`))),
@@ -259,3 +259,10 @@ async function askToRefund(orders, seats, venue, isArchived) {
     price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
   ], { label: "Refund", kind: ".danger", work });
 }
+
+/**
+ * With `rel="opener"`, the new tab gets a copy of this tab's storage, and so its key.
+ * @param {string} order
+ */
+const printLink = (order) =>
+  Object.assign(link("View or print", `/#order/${order}`), { rel: "opener" });

@@ -25,9 +25,12 @@ def test_edge_caches_maps_and_lists(shop, tmp_path):
     assert [path for path in paths if f"KEY: {path} ".encode() not in cached] == []
 
 
-def test_orders_are_open_but_everything_else_keeps_its_rights(shop):
+def test_orders_are_open_only_for_mail_and_everything_else_keeps_its_rights(shop):
     event = make_event(shop)
     order = buy(shop, token(), event)
+    assert call(shop, None, "GET", f"/orders/{order['order_id']}")[0] == 401
+    assert call(shop, token(), "GET", f"/orders/{order['order_id']}")[0] == 200
+    shop.reconfigure('"open_reads"', '"sends_mail": true, "open_reads"')
     assert call(shop, None, "GET", f"/orders/{order['order_id']}")[0] == 200
     assert call(shop, token(exp=1), "GET", f"/orders/{order['order_id']}")[0] == 401
     reads = [f"/reservations/{order['hold_id']}", "/users/ann/orders", "/venues", "/payment-form",

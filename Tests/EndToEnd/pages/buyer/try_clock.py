@@ -17,6 +17,10 @@ def dev():
         yield node
 
 
+def sign_in(page, dev):
+    page.set_extra_http_headers({"Authorization": f"Bearer {dev.keys['buyer']}"})
+
+
 def remember(page, order):
     purchase = {"key": "k", "event": order["event_id"], "order": order["order_id"]}
     page.evaluate("import('/pages/buyer/memory.js').then((memory) => "
@@ -28,7 +32,9 @@ def test_the_list_the_shelf_and_the_ticket_follow_an_advanced_clock(browser, dev
     dev.event(name="Hamlet", on_sale_at=dev.later(DAY), starts_at=dev.later(90 * DAY))
     dev.advance(41 * DAY)
     url = f"{dev.url}/#order/{order['order_id']}"
-    with visit(browser, url, refusals=[404, 410]) as page:
+    with visit(browser, "about:blank", refusals=[404, 410]) as page:
+        sign_in(page, dev)
+        page.goto(url)
         expect(page.locator("main")).to_contain_text("This event is over.")
         remember(page, order)
         page.goto(dev.url)
@@ -39,6 +45,7 @@ def test_the_list_the_shelf_and_the_ticket_follow_an_advanced_clock(browser, dev
 def test_a_buyers_wrong_clock_does_not_void_their_ticket(browser, dev):
     order = dev.buy(dev.event(), paid=CASH)
     with visit(browser, dev.url, refusals=[404]) as page:
+        sign_in(page, dev)
         remember(page, order)
         page.clock.set_system_time(datetime.now(UTC) + timedelta(days=30))
         page.reload()

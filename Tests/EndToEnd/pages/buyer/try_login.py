@@ -22,7 +22,8 @@ def closed(start_cluster):
 @pytest.fixture(scope="module")
 def readable(start_cluster):
     shop = accept_tokens(start_cluster(node_count=1), open_sales=False)
-    shop.reconfigure('"limits": [', f'"open_reads": true, "limits": [{json.dumps(UNPAID)},')
+    settings = '"open_reads": true, "sends_mail": true'
+    shop.reconfigure('"limits": [', f'{settings}, "limits": [{json.dumps(UNPAID)},')
     return shop
 
 
@@ -68,6 +69,21 @@ def test_open_reads_carry_no_token_and_a_ticket_opens_without_one(browser, reada
         page.goto(f"{readable.url}/#event/{event}")
         press(page, "Reserve the best")
         see(page, "Please sign in on the seller")
+
+
+def test_the_box_office_prints_a_ticket_that_nobody_can_open_without_a_key(browser, closed):
+    event = closed.make_event("Printed", HALL, PRICES)
+    hold = closed.client().hold(event, key="print", user_id="ann", pick={"quantity": 1})
+    order = closed.ask("POST", f"/reservations/{hold['hold_id']}/commit",
+                       {"idempotency_key": "print", "payment_token": "tok_visa"})["order_id"]
+    with visit(browser, "about:blank") as page:
+        page.goto(f"{closed.url}/organize")
+        page.evaluate("key => sessionStorage.setItem('holdfast-organizer-key', key)", closed.key)
+        page.goto(f"{closed.url}/organize#order/{order}")
+        page.reload()
+        with page.context.expect_page() as opened:
+            page.get_by_role("link", name="View or print").click()
+        see_ticket(opened.value, int(hold["seat_ids"][0].split("-")[-1]))
 
 
 @pytest.mark.parametrize("reloads", [False, pytest.param(True, marks=pytest.mark.slow)])

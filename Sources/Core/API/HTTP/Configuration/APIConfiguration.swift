@@ -28,7 +28,7 @@ package struct APIConfiguration: Equatable, Sendable {
     package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false
-    /// Whether venues, events, seat maps and orders can be read without a key (`Grants.openReads`).
+    /// Whether venues, events and seat maps can be read without a key (`Grants.openReads`).
     package var openReads = false
     /// Origins whose pages may make buyers' calls, besides this API's own.
     package var corsOrigins: [WebOrigin] = []

@@ -80,9 +80,15 @@ extension APIConfiguration {
         switch route.access {
         case .open: false
         case .monitoring: !openMonitoring
-        case .buyer: !(openSales || openReads && route.grants.contains(.openReads))
+        case .buyer: !(openSales || isOpenRead(route))
         case .keyedBuyer, .seller, .organizer, .organizerOrOperator, .door, .operator, .admin: true
         case .sellerOrOperator: true
         }
+    }
+
+    /// An order has its buyer's tickets and address, so it is open only for the link in a mail.
+    private func isOpenRead(_ route: Route) -> Bool {
+        openReads && route.grants.contains(.openReads)
+            && (route.endpoint != .readOrder || sendsMail)
     }
 }
