@@ -117,7 +117,9 @@ package struct NodeMetrics: Sendable {
     }
 
     /// The body of `GET /metrics`.
-    package func prometheusText() -> [UInt8] { registry.prometheusText() }
+    package func prometheusText(showingMoney: Bool = true) -> [UInt8] {
+        registry.prometheusText(without: showingMoney ? nil : "holdfast_money")
+    }
 }
 
 /// How a request for a hold was answered. `seatsUnavailable` is the usual answer when an event

@@ -4,9 +4,10 @@ extension MetricsRegistry {
     package static let contentType = "text/plain; version=0.0.4; charset=utf-8"
 
     /// Every metric in Prometheus's text format 0.0.4 (prometheus.io, "Exposition formats").
-    package func prometheusText() -> [UInt8] {
+    /// - Parameter hidden: the name of a metric to leave out.
+    package func prometheusText(without hidden: String? = nil) -> [UInt8] {
         var text = PrometheusText()
-        for family in families { text.append(family) }
+        for family in families where family.name != hidden { text.append(family) }
         return text.bytes
     }
 }

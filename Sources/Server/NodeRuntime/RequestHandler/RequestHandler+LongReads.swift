@@ -123,11 +123,14 @@ extension RequestHandler {
 
     private func sendMetrics(to request: PendingRequest) {
         let incoming = request.incoming
-        if incoming.endpoint == .metrics { metrics.process.measure() }
-        let response =
-            incoming.endpoint == .metrics
-            ? incoming.metrics(metrics.prometheusText() + health.prometheusText(at: loop.now))
-            : incoming.lastDay(metrics.lastDay.json())
+        let response: HTTPResponse
+        if incoming.endpoint == .metrics {
+            metrics.process.measure()
+            let text = metrics.prometheusText(showingMoney: incoming.maySeeMoney)
+            response = incoming.metrics(text + health.prometheusText(at: loop.now))
+        } else {
+            response = incoming.lastDay(metrics.lastDay.json())
+        }
         finish(response, incoming, request.origin, since: request.startedAt)
     }
 }

@@ -248,7 +248,7 @@ final class TestCluster {
 
     /// A metric's value. `series` is its name with its labels, as `/metrics` prints it.
     func metric(_ series: String, of node: Int) throws -> Int? {
-        let text = try send(.get("/metrics"), to: node).text
+        let text = try send(.get("/metrics").asAdmin, to: node).text
         return text.split(separator: "\n")
             .first { $0.hasPrefix("\(series) ") }
             .flatMap { Int($0.dropFirst(series.utf8.count + 1)) }

@@ -190,20 +190,21 @@ package final class RequestDecoder: Sendable {
         if route.endpoint == .listProblems {
             // For `GET /health`, a key only adds details, so an unknown key is ignored. Confirming
             // it would need a leader, whose absence may be the very problem to report.
-            guard let key = configuration.key(text: text),
-                (try? standing.check(configured: key)) != nil
-            else {
+            guard let known = validCredential(text, standing) else {
                 return (try? keys()?.credential(of: text)) ?? Credential()
             }
-            found = Credential(caller: .holder(of: key.name), role: key.role)
+            found = known
         } else if isPublic {
             // Anybody may call a public route, so an API key is ignored, except in two cases. If it
             // belongs to an organization and the route is about an id or the cluster, the caller is
             // kept to that organization. And one file of the web pages lists the nodes, but only
-            // for keys that may know them (`WebPages`).
+            // for keys that may know them (`WebPages`). The metrics also show more to some keys.
+            if route.endpoint == .metrics, let known = validCredential(text, standing) {
+                return known
+            }
             guard KnownKeys.mayHaveIssued(text),
                 let issued = try? keys()?.credential(of: text),
-                route.endpoint == .readPageFile
+                route.endpoint == .readPageFile || route.endpoint == .metrics
                     || (route.hasID || route.isAboutCluster) && issued.issued?.organization != nil
             else { return Credential() }
             found = issued
@@ -226,6 +227,14 @@ package final class RequestDecoder: Sendable {
             throw Problem(.forbidden, "An organization's key can't make calls about the cluster.")
         }
         return found
+    }
+
+    /// Nil unless the text is a key of the configuration file that the cluster still accepts.
+    private func validCredential(_ text: ArraySlice<UInt8>, _ standing: KeyStanding) -> Credential?
+    {
+        guard let key = configuration.key(text: text), (try? standing.check(configured: key)) != nil
+        else { return nil }
+        return Credential(caller: .holder(of: key.name), role: key.role)
     }
 
     private func permit(_ token: Credential, toCall route: Route) throws(Problem) -> Credential {

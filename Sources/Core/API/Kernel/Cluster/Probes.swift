@@ -110,6 +110,9 @@ extension Incoming {
         problemResponse(Problem(.notReady, "This node is shutting down."))
     }
 
+    /// Whether `GET /metrics` shows the takings. They need a key even if the other metrics don't.
+    package var maySeeMoney: Bool { role?.permits(.monitoring) ?? false }
+
     /// `GET /metrics`, in the text format of Prometheus.
     package func metrics(_ text: [UInt8]) -> HTTPResponse {
         response(.ok, text) { headers in
