@@ -27,3 +27,17 @@ def test_metrics_show_the_takings_only_to_a_key_for_monitoring(site):
 
     assert [has_money(key) for key in (None, "a-guess", site.key_of("shop"))] == [False] * 3
     assert has_money(site.key) and has_money(issue(site, "prometheus", "monitoring"))
+
+
+def test_no_sellers_key_refunds_anothers_sale_by_an_exchange(site):
+    event = site.make_event()
+    (site.folder / "cashier-key").write_text(issue(site, "cashier", "seller"))
+    held = hold(site, event, 1)
+    paid = {"amount": 1000, "currency": "EUR", "method": "cash", "reference": "desk-1"}
+    status, order, _ = commit(site, "cashier", held, paid=paid)
+    assert status == 200, order
+    exchange = {"client_reservation_id": "free", "user_id": order["user_id"],
+                "seat_ids": ["S-A-2"], "amounts": {"S-A-2": 0},
+                "exchange": {"order_id": order["order_id"], "seat_ids": ["S-A-1"]}}
+    assert site.post("seller", f"/events/{event}/reservations", exchange)[0] == 403
+    assert site.post("cashier", f"/events/{event}/reservations", exchange)[0] == 201

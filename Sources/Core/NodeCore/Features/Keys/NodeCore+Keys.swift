@@ -79,7 +79,7 @@ extension NodeCore {
         if let refusal = refusal(of: traits, to: requester) { return .refuse(refusal) }
         // A seller may make some writes, such as a cancellation, only for their own sales
         // (`NodeCore+Rights.swift`).
-        if !requester.mayOrganize, needsOwnSale(operation, about: traits.subject, requester),
+        if !requester.mayOrganize, needsOwnSale(operation, about: traits.subject),
             let refusal = refusal(of: traits.subject, toSeller: requester.owner)
         {
             return .refuse(refusal)

@@ -32,12 +32,8 @@ extension NodeCore {
     }
 
     /// Whether a key below the role `organizer` may make this write only for a sale that it made
-    /// itself. For payments and holds, this only limits keys that were issued through the API. A
-    /// key from the configuration file may act on those of any sale. This is only `mutating`
-    /// because Swift might otherwise copy the core.
-    mutating func needsOwnSale(
-        _ operation: WriteOperation, about subject: Subject, _ requester: Requester
-    ) -> Bool {
+    /// itself. This is only `mutating` because Swift might otherwise copy the core.
+    mutating func needsOwnSale(_ operation: WriteOperation, about subject: Subject) -> Bool {
         switch subject {
         case .order(let id):
             // Any seller may hand over a pay-later order until it is paid (`isReserved`).
@@ -49,12 +45,11 @@ extension NodeCore {
             if case .settlePayment(let report) = operation, report.isPaid { return false }
             // `Inventory.mayReport` checks this, because it may be about another charge.
             if case .reportDispute = operation { return false }
-            return requester.issuedKey != nil
+            return true
         // An exchange refunds the difference in price. So a seller who prices the new seats at 0,
         // or picks a free ticket type, could refund another seller's order in full.
         case .exchange, .hold, .changingHold:
-            return requester.issuedKey != nil
-                && (operation.setsPrices || namesSellersType(operation))
+            return operation.setsPrices || namesSellersType(operation)
         case .venue, .layout, .event, .shop, .personalData, .key, .notice, .own: return false
         }
     }
