@@ -10,8 +10,8 @@ import Wire
 extension RequestHandler {
     func forward(_ request: PendingRequest, to leader: NodeID) {
         var request = request
-        if request.attempt != nil {
-            // The client may retry this call, so the leader accepts it only with a stamp from its
+        if request.incoming.canBeWithdrawn {
+            // If the client may retry this call, the leader accepts it only with a stamp from its
             // own term, which shows that the client still waited then (`NodeCore+Attempts.swift`).
             // Renew the stamp, because the term may have changed. It is nil if the client has hung
             // up.

@@ -57,14 +57,14 @@ extension RequestHandler {
         on decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         since start: MonotonicTime, keeping memory: [MemoryBudget.Grant] = []
     ) {
-        // If the client has given the call an id, it may retry it. The stamp records that the
-        // client still waits for this attempt, and is nil if it has hung up.
+        // The stamp records that the client still waits for this write, and is nil if it has hung
+        // up. If the client has given the call an id, it may retry it.
         var attempt: Attempt?
-        if let call = incoming.callID(body: body) {
+        if incoming.canBeWithdrawn {
             guard let stamp = stamp(for: incoming, from: origin) else {
                 return finish(incoming.withdrawnResponse, incoming, origin, since: start)
             }
-            attempt = Attempt(call: call, stamp: stamp)
+            attempt = incoming.callID(body: body).map { Attempt(call: $0, stamp: stamp) }
         }
         switch decision {
         case .respond(let response):

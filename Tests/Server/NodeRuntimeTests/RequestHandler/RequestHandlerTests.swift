@@ -34,6 +34,18 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         #expect(client.responses.allSatisfy { $0.status == 404 })
     }
 
+    @Test func aWriteWhoseClientHasHungUpIsWithdrawnWithoutACallID() throws {
+        let stage = try HandlerStage(.onTheNodesThread)
+        let client = try WireClient(stage)
+        try client.send([hold])
+        try client.hangUp()
+        stage.iterate {
+            client.receive()
+            return client.hasEnded || !stage.node.submitted.isEmpty
+        }
+        #expect(client.responses.map(\.status) == [408] && stage.node.submitted.isEmpty)
+    }
+
     @Test(arguments: HTTPThreads.allCases)
     func eachClientGetsItsOwnAnswer(_ threads: HTTPThreads) throws {
         let stage = try HandlerStage(threads)

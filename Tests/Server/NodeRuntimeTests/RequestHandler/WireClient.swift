@@ -52,6 +52,9 @@ final class WireClient {
         try socket.sendAll(Array((text + beginning).utf8))
     }
 
+    /// Ends the client's half of the connection.
+    func hangUp() throws { try socket.shutdownSending() }
+
     /// Reads what has arrived.
     func receive() {
         var buffer = [UInt8](repeating: 0, count: 1 << 16)

@@ -190,6 +190,10 @@ enum SeatMapForm: Int, Hashable, Sendable, CaseIterable {
 // call, so that the leader can recognize a retry. See `NodeCore+Attempts.swift`.
 
 extension Incoming {
+    /// Whether closing the connection withdraws the request, unless it has begun. Otherwise a write
+    /// that its caller has given up could undo their next one. A hold undoes nothing, and expires.
+    package var canBeWithdrawn: Bool { endpoint != .hold && endpoint.method != .get }
+
     /// The call that this request is an attempt of. Nil for reads and holds, and for requests
     /// without `Holdfast-Call`.
     ///
@@ -197,9 +201,9 @@ extension Incoming {
     /// mistake, or learns somebody else's, doesn't get the answer to another request. Entries name
     /// calls by these ids, so every version must compute the same ones.
     package func callID(body: [UInt8]) -> CallID? {
-        guard endpoint != .hold, endpoint.method != .get,
-            let id = head.fields.first("holdfast-call"), !id.isEmpty
-        else { return nil }
+        guard canBeWithdrawn, let id = head.fields.first("holdfast-call"), !id.isEmpty else {
+            return nil
+        }
         var hash = StableHash(seed: 0)
         endpoint.method.name.withUTF8Buffer { hash.combine(UnsafeRawBufferPointer($0)) }
         id.withUnsafeBytes { hash.combine($0) }
@@ -221,9 +225,6 @@ extension Incoming {
     /// The answer to an attempt whose caller has closed the connection.
     package var withdrawnResponse: HTTPResponse {
         problemResponse(
-            Problem(
-                .requestTimeout,
-                "Nothing was done. With Holdfast-Call, closing the connection withdraws a request.")
-        )
+            Problem(.requestTimeout, "Nothing was done. Closing the connection withdraws a write."))
     }
 }
