@@ -29,7 +29,8 @@ def test_a_node_with_outdated_keys_refuses_the_revoked_key_and_passes_the_new_on
         for number in (1, 2):
             install(cluster, number, leaked)
         cluster.do("start", "3")
-        # Not even its first answers may make a shop give up.
+        # Not even its first answers may show anything to the old key, or make a shop give up.
+        assert wait_until(lambda: status_of(third, "/changes", leaked)) in (401, 503)
         assert wait_until(lambda: status_of(third, "/changes", NEW_KEY)) == 503
 
         wait_until(lambda: status_of(third, "/changes", leaked) == 401, "the revocation")

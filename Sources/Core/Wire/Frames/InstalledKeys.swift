@@ -7,7 +7,8 @@ package import Primitives
 package struct InstalledKeys: Hashable, Sendable {
     /// How often `holdfast-install` has changed the keys. An edit by hand doesn't count.
     package let version: UInt32
-    /// The `fingerprint` of each key, in ascending order.
+    /// Both kinds of `fingerprint` of each key, in ascending order. Nodes of 0.7.0 know only the
+    /// kind without a role.
     package let fingerprints: [UInt64]
 
     /// The first byte of the encoding. It differs from every `Headroom`, with which the report of
@@ -22,6 +23,10 @@ package struct InstalledKeys: Hashable, Sendable {
     }
 
     package static func fingerprint(of key: Digest256) -> UInt64 { UInt64(key.high >> 64) }
+
+    package static func fingerprint(of key: Digest256, inRole role: String) -> UInt64 {
+        fingerprint(of: SHA256.digest(key.bytes + role.utf8))
+    }
 
     package var isReported: Bool { version > 0 && fingerprints.count <= Self.countMax }
 

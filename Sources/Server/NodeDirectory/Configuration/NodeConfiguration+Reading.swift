@@ -68,7 +68,12 @@ extension NodeConfiguration {
         deriveSettings()
         core.keys = InstalledKeys(
             version: Self.keysVersion(in: try? contents(path + Self.keysVersionSuffix)),
-            fingerprints: api.keys.map { InstalledKeys.fingerprint(of: $0.digest) })
+            fingerprints: api.keys.flatMap { key in
+                [
+                    InstalledKeys.fingerprint(of: key.digest),
+                    InstalledKeys.fingerprint(of: key.digest, inRole: key.role.rawValue),
+                ]
+            })
     }
 
     /// Reads the number that `holdfast-install` gave to the keys. It is 0 without such a file.

@@ -81,10 +81,11 @@ extension Node {
         // `freshAsOf`. The backup needs that to hold for the time of its request.
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
         // Wait for a leader's confirmation, but not for long, because a leader that has just died
-        // still counts as the leader for a moment.
-        if isRunning, !isConfirmed, core.raft.leader != nil,
-            loop.now < askedAt + Self.confirmationTimeout
-        {
+        // still counts as the leader for a moment. A node that has just returned also waits,
+        // because the caller's key may have been revoked while it was away.
+        let expectsLeader = core.raft.leader != nil || core.freshAsOf == nil
+        let expectsNews = !isConfirmed && expectsLeader || core.keyStanding == .unknown
+        if isRunning, expectsNews, loop.now < askedAt + Self.confirmationTimeout {
             loop.schedule(after: Milliseconds(20)) { [weak self] in
                 self?.backUp(backup, askedAt: askedAt)
             }

@@ -34,9 +34,10 @@ extension RequestHandler {
     }
 
     func take(_ update: BackupUpdate) {
-        guard let request = pending.remove(update.backup.id) else {
-            return update.backup.pipe.abandon()
-        }
+        guard let request = pending.remove(update.backup.id),
+            refuseRevokedKey(request.incoming, from: request.origin, since: request.startedAt)
+                == .unhandled
+        else { return update.backup.pipe.abandon() }
         switch update.beginning {
         case .archive(let view): begin(view, update.backup.pipe, request)
         case .log(let page):

@@ -77,16 +77,47 @@ extension RequestHandler {
         return .handled
     }
 
-    /// Checks the request's key again, and refuses the request if the key is no longer valid. A key
-    /// may be revoked between a request's head and its body, and the core doesn't check the keys of
+    /// Checks the request's key again, and refuses the request if the key is no longer valid. While
+    /// a request waits for its body, a leader or a backup, its key may be revoked, or this node may
+    /// learn that it has missed a revocation. The core checks only issued keys, and not those of
     /// operators' calls.
+    @inline(__always)
     func refuseRevokedKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
         -> Handling
     {
-        guard let key = incoming.issued?.issuedKey,
-            keys.keyring[key]?.isValid(at: wallTime) != true
+        if let key = incoming.issued?.issuedKey {
+            if keys.keyring[key]?.isValid(at: wallTime) == true { return .unhandled }
+        } else {
+            guard case .outdated = keys.standing, incoming.hasConfiguredKey else {
+                return .unhandled
+            }
+        }
+        guard
+            case .refused(let response) = admit(
+                incoming.head, keysAreCurrent: true, as: incoming.requestID)
         else { return .unhandled }
-        admitAgain(PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start))
+        finish(response, incoming, origin, since: start)
+        return .handled
+    }
+
+    /// Keeps the answer to a read from a configured key that was revoked while this node was away.
+    /// A returning node may hear its leader a moment before it has compared the members' keys. The
+    /// read then waits as it would for a leader.
+    func withholdRead(_ request: PendingRequest, _ reply: Reply) -> Handling {
+        let (incoming, origin) = (request.incoming, request.origin)
+        guard keys.standing != .current, incoming.hasConfiguredKey, incoming.endpoint.isRead,
+            !request.isStreaming, case .client = origin
+        else { return .unhandled }
+        guard keys.standing == .unknown else {
+            return refuseRevokedKey(incoming, from: origin, since: request.startedAt)
+        }
+        // A node that is cut off can learn nothing, and serves its data until that is too old.
+        guard let freshAsOf = reply.freshAsOf, loop.now < freshAsOf + .seconds(1) else {
+            return .unhandled
+        }
+        if !leaderless.keep(request, leaderSeenAt: freshAsOf, at: loop.now) {
+            respond(to: request, with: .unavailable(.noLeader))
+        }
         return .handled
     }
 

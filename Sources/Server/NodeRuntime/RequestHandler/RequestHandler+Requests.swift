@@ -19,12 +19,7 @@ extension RequestHandler {
         _ incoming: consuming Incoming, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
-        // Only a key that was issued through the API can have been revoked since the head arrived.
-        if incoming.issued != nil,
-            refuseRevokedKey(incoming, from: origin, since: start) == .handled
-        {
-            return
-        }
+        if refuseRevokedKey(incoming, from: origin, since: start) == .handled { return }
         if incoming.endpoint == .purchase { gate.recordPurchase(at: loop.now) }
         // `wallTime` and `realTime` differ only in `holdfast dev`, where a test can set the clock
         // forward. A new API key's expiry follows that clock, but tokens and signatures use the

@@ -271,6 +271,7 @@ extension RequestHandler: HandlerInterface {
     }
 
     private func receive(_ reply: Reply, for request: PendingRequest) {
+        if withholdRead(request, reply) == .handled { return }
         guard case .notLeader(let hint) = reply.answer else {
             // A peer that forwarded a request does its own waiting.
             if reply.answer.lacksLeader, case .client = request.origin,

@@ -31,6 +31,14 @@ struct KeysVersionTests {
         #expect(try version(of: old, on: SiteView(running: old)) == nil)
     }
 
+    @Test func aChangedRoleRaisesTheVersion() throws {
+        var lowered = old
+        for id in old.nodeIDs {
+            lowered.edit(SiteFiles.configuration(of: id), #""role": "seller""#, #""role": "buyer""#)
+        }
+        #expect(try version(of: lowered, on: SiteView(running: old)) == "1\n")
+    }
+
     @Test mutating func eachChangeOfKeysRaisesTheVersion() throws {
         #expect(try version(of: new, on: SiteView(running: old)) == "1\n")
         new[SiteFiles.keysVersion] = Array("1\n".utf8)

@@ -47,6 +47,8 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var mayHaveLargeResponse: Bool { route.traits.contains(.largeResponse) }
     /// Whether its requests can take long, so that a thread runs them in turns between other work.
     package var isScheduled: Bool { route.isScheduled }
+    /// Whether it reads the replicated state.
+    package var isRead: Bool { route.isRead }
     /// How many scheduled requests of this route a thread works on at once, if they are cheap.
     package var readsAtOnceMax: Int { route.isList ? 8 : 64 }
     /// Whether even a short request, or its answer, may name a million seats.

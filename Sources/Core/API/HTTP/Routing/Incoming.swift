@@ -65,6 +65,8 @@ package struct Incoming: Sendable {
     /// tokens.
     package var issued: Requester? { call.credential.issued }
     package var organization: String? { issued?.organization }
+    /// Whether the caller's key is from the configuration file.
+    package var hasConfiguredKey: Bool { role != nil && issued?.issuedKey == nil }
     /// Whether this node doesn't know the request's key, which may have just been issued. The node
     /// then catches up with the leader, and admits the request again.
     package var hasUnconfirmedKey: Bool { call.credential.isUnconfirmed }

@@ -3,15 +3,17 @@ import HTTPProtocol
 import NodeDirectory
 
 extension InstallPlan {
-    /// Gives changed API keys a higher version than the machines' keys have. A node that misses
+    /// Gives changed API keys and roles a higher version than the machines have. A node that misses
     /// this installation then learns from its peers that its keys are outdated.
     ///
     /// A machine that already has a lower version changes nothing, so its return restarts no other
     /// node.
     mutating func numberKeys() {
-        func keys(in file: [UInt8]?) -> Set<String>? {
+        func keys(in file: [UInt8]?) -> Set<[String?]>? {
             let entries = try? ConfigurationText(file ?? [], at: "").settings.list("api_keys")
-            return entries.map { Set($0.compactMap { $0["sha256"]?.text?.lowercased() }) }
+            return entries.map { list in
+                Set(list.map { [$0["sha256"]?.text?.lowercased(), $0["role"]?.text] })
+            }
         }
         for (member, machine) in view.included {
             let installed = NodeConfiguration.keysVersion(in: machine.files[Machine.keysVersion])
