@@ -9,12 +9,15 @@
 // A lost record may also be a truncation, and the entries that it removed are then back. The
 // shards' files name only the index that they have applied, so they would vouch for those entries.
 // That is why each copy also has the terms of the log's entries, and is written after a truncation.
-// Both changes come only with a new leader, so a sale pays nothing for the copies.
+//
+// A log whose newest segment was deleted looks complete. So each copy also names that segment, and
+// is written before anything in a new segment is reported as durable. All these changes are rare,
+// so a sale pays nothing for the copies.
 //
 // Each file, little-endian:
 //
 //     term u64 | vote u16 | last index u64 | count u8 | count × (term u64 | first index u64) |
-//     zeros | checksum u32
+//     zeros | newest segment u64, or 0 from 0.7.0 | checksum u32
 
 import Primitives
 import Raft
@@ -31,9 +34,18 @@ struct HardStateCopy {
     private var last: LogIndex
     /// The first entry of each term.
     private var firsts: [LogPosition]
+    private var newestSegment: SegmentNumber
 
-    /// Rises with each change of the term or the vote.
-    fileprivate var rank: (Term, Int) { (hardState.term, hardState.vote == nil ? 0 : 1) }
+    /// Rises with each change of the term, the vote or the segment.
+    fileprivate var rank: (Term, Int, SegmentNumber) {
+        (hardState.term, hardState.vote == nil ? 0 : 1, newestSegment)
+    }
+
+    /// Throws if the log once had a later segment than this one.
+    func requireNoSegment(after last: SegmentNumber) throws(WALError) {
+        guard newestSegment > last else { return }
+        throw .damaged(last.next, offset: 0, .newestSegmentMissing)
+    }
 
     /// Whether the log has another entry at or before `committed` than it had after its last
     /// truncation.
@@ -45,7 +57,9 @@ struct HardStateCopy {
         return terms.term(at: index) != first.term
     }
 
-    fileprivate static func encode(_ log: LogMetadata, of identity: NodeIdentity) -> [UInt8] {
+    fileprivate static func encode(
+        _ log: LogMetadata, in segment: SegmentNumber, of identity: NodeIdentity
+    ) -> [UInt8] {
         var writer = ByteWriter(capacity: bytes)
         LogRecord.encodeBody(of: log.hardState, into: &writer)
         writer.u64(log.last.index.rawValue)
@@ -55,7 +69,8 @@ struct HardStateCopy {
             writer.u64(run.term.rawValue)
             writer.u64(run.first.rawValue)
         }
-        writer.raw([UInt8](repeating: 0, count: bytes - 4 - writer.count))
+        writer.raw([UInt8](repeating: 0, count: bytes - 12 - writer.count))
+        writer.u64(segment.rawValue)
         writer.u32(checksum(of: writer.bytes[...], identity))
         return writer.bytes
     }
@@ -76,7 +91,10 @@ struct HardStateCopy {
         var reader = ByteReader(bytes)
         guard let term = Term(encoded: try reader.u64()) else { return nil }
         let state = HardState(term: term, vote: NodeID(encoded: try reader.u16()))
-        var copy = HardStateCopy(hardState: state, last: LogIndex(try reader.u64()), firsts: [])
+        var end = ByteReader(bytes, range: Self.bytes - 12..<Self.bytes)
+        var copy = HardStateCopy(
+            hardState: state, last: LogIndex(try reader.u64()), firsts: [],
+            newestSegment: SegmentNumber(try end.u64()))
         for _ in 0..<(try reader.u8()) {
             copy.firsts.append(
                 try LogPosition(term: Term(reader.u64()), index: LogIndex(reader.u64())))
@@ -126,8 +144,8 @@ struct HardStateCopies {
 
     /// Opens or creates the files, writes them, and then seals them.
     mutating func open(
-        _ log: LogMetadata, of identity: NodeIdentity, in directory: String,
-        on disk: inout some Disk
+        _ log: LogMetadata, in segment: SegmentNumber, of identity: NodeIdentity,
+        in directory: String, on disk: inout some Disk
     ) throws(WALError) {
         let present = try retryable { () throws(DiskError) in try disk.list(directory: directory) }
         func open(_ name: String) throws(WALError) -> FileHandle {
@@ -139,7 +157,7 @@ struct HardStateCopies {
         var opened = HardStateCopies()
         defer { opened.close(on: &disk) }
         for name in Self.names { opened.files.append(try open(name)) }
-        try opened.store(log, of: identity, on: &disk)
+        try opened.store(log, in: segment, of: identity, on: &disk)
         swap(&self, &opened)
         try onDisk { () throws(DiskError) in try disk.sync(directory: directory) }
         guard !Self.areSealed(in: directory, on: &disk) else { return }
@@ -151,9 +169,10 @@ struct HardStateCopies {
 
     /// Call this once the log has synced everything in `log`.
     func store(
-        _ log: LogMetadata, of identity: NodeIdentity, on disk: inout some Disk
+        _ log: LogMetadata, in segment: SegmentNumber, of identity: NodeIdentity,
+        on disk: inout some Disk
     ) throws(WALError) {
-        let bytes = HardStateCopy.encode(log, of: identity)
+        let bytes = HardStateCopy.encode(log, in: segment, of: identity)
         for file in files { try Self.write(bytes, to: file, on: &disk) }
     }
 

@@ -51,7 +51,12 @@ package struct LogReader<D: Disk>: EntrySource {
         do {
             let newest = try recovery.scan(found, into: &scan)
             let end = scan.segments[scan.segments.count - 1].end
-            if damage == nil { tornBytes = newest.bytesWritten(behind: end) }
+            if damage == nil {
+                tornBytes = newest.bytesWritten(behind: end)
+                let owner = newest.header.identity
+                try HardStateCopies.newest(in: directory, of: owner, on: &recovery.disk)?
+                    .requireNoSegment(after: newest.header.number)
+            }
         } catch {
             // Only the files before any damage that `findSegments` found were scanned, so this
             // damage comes first.

@@ -126,6 +126,7 @@ extension WriteAheadLog {
         fileEnd = max(SegmentHeader.bytes, spare.bytes(of: options.segmentBytes))
         spare = .none
         segments.append(Segment(number: header.number, file: file, base: header.base))
+        areCopiesBehind = true
         lastChecksum = header.checksum
         seed = LogRecord.seed(of: header.number)
         synced = SegmentHeader.bytes

@@ -41,6 +41,8 @@ package enum LogDamage: Hashable, Sendable {
     case record
     /// The segment before this one is missing.
     case previousSegmentMissing
+    /// This segment is missing, and so are all later ones.
+    case newestSegmentMissing
     /// The segment's records are valid, but the next segment's header expects different ones.
     case wrongEnd
     /// A valid record can't follow the records before it. This is a bug in the program.
@@ -71,6 +73,8 @@ extension WALError: CustomStringConvertible {
         case .stopped(let error): "stopped after \(error)"
         case .missing: "the log is missing"
         case .exists: "a log already exists"
+        case .damaged(let segment, _, .newestSegmentMissing):
+            "\(segment.fileName) is missing, with the log's last entries"
         case .damaged(let segment, let offset, let damage):
             "\(segment.fileName) is damaged at byte \(offset): \(damage)"
         case .unsupportedFormat(let segment, let version):
@@ -93,6 +97,7 @@ extension LogDamage: CustomStringConvertible {
         case .header: "the file's header can't be read"
         case .record: "a synced record can't be read"
         case .previousSegmentMissing: "the previous file is missing"
+        case .newestSegmentMissing: "the file is missing"
         case .wrongEnd: "the last records don't match the next file"
         case .disorder: "a record can't follow the records before it"
         case .committedEntryMissing(let index):

@@ -16,7 +16,7 @@ extension WriteAheadLog {
     /// Writes such files again from their open handles. After an error, it can be called again.
     package mutating func rewriteMissingFiles() throws(WALError) {
         try onDisk { () throws(DiskError) in try rewriteMissingSegments() }
-        try copies.open(metadata, of: identity, in: directory, on: &disk)
+        try copies.open(metadata, in: newestSegment, of: identity, in: directory, on: &disk)
     }
 
     private mutating func rewriteMissingSegments() throws(DiskError) {

@@ -72,6 +72,7 @@ extension WriteAheadLog {
             var copy = HardStateCopies.newest(in: directory, of: identity, on: &recovery.disk)
             // A planted bug, which only the simulator can switch on.
             plant(.termLostWithLog) { copy?.hardState = scan.metadata.hardState }
+            try copy?.requireNoSegment(after: newest.header.number)
             try scan.requireReaching(committed, copy)
             // Files may be skipped only if the shards' files have the changes of all their entries.
             if let old, scan.metadata.base.index > old.durable {

@@ -55,8 +55,8 @@ package struct WriteAheadLog<D: Disk> {
     /// and unrelated to mark records. They are stored once the buffered records are synced.
     private var pendingDoubtMarks: DoubtMarks?
     var copies = HardStateCopies()
-    /// Whether the log has a term, a vote or a truncation that the copies lack.
-    private var areCopiesBehind = false
+    /// Whether the log has a term, a vote, a truncation or a segment that the copies lack.
+    var areCopiesBehind = false
     private var failure: DiskError?
 
     /// A log whose last segment is durable up to its end, in a file of `fileEnd` bytes.
@@ -84,6 +84,7 @@ package struct WriteAheadLog<D: Disk> {
     package var base: LogPosition { metadata.base }
     /// The total size of all segments.
     package var bytes: Int { segments.reduce(0) { $0 + $1.end } }
+    var newestSegment: SegmentNumber { segments[segments.count - 1].number }
     /// The number of files with records.
     package var segmentCount: Int { segments.count }
 
@@ -114,7 +115,8 @@ package struct WriteAheadLog<D: Disk> {
             log.pending.removeAll(keepingCapacity: true)
             try log.flush()
             if log.areCopiesBehind {
-                try log.copies.store(log.metadata, of: log.identity, on: &log.disk)
+                try log.copies.store(
+                    log.metadata, in: log.newestSegment, of: log.identity, on: &log.disk)
                 log.areCopiesBehind = false
             }
             try log.storeDoubtMarks()
@@ -129,7 +131,7 @@ package struct WriteAheadLog<D: Disk> {
             try encode(lost)
             try flush()
         }
-        try copies.open(metadata, of: identity, in: directory, on: &disk)
+        try copies.open(metadata, in: newestSegment, of: identity, in: directory, on: &disk)
         areCopiesBehind = false
     }
 

@@ -119,6 +119,23 @@ struct DamageTests {
         #expect(try Fixture.open(reopened.disk).restored.last.index == LogIndex(4))
     }
 
+    /// No shard has applied the missing entries yet, so only the copies of the vote know of them.
+    @Test func aMissingNewestSegmentIsNoticedFromItsFirstEntryOn() throws {
+        var log = try Fixture.newLog()
+        while log.segmentCount < 3 {
+            let next = log.last.index.next.rawValue
+            try log.commit(Fixture.write(next, [Fixture.entry(next, bytes: 100)]))
+        }
+        var disk = log.disk
+        for number in [3, 2] as [UInt64] {
+            try disk.remove(Fixture.path(ofSegment: number))
+            let missing = WALError.damaged(SegmentNumber(number), offset: 0, .newestSegmentMissing)
+            #expect(throws: missing) { try Fixture.open(disk) }
+            let reader = try LogReader(disk: disk, directory: Fixture.directory, identity: nil)
+            #expect(reader.damage == missing)
+        }
+    }
+
     @Test func aMissingSegmentIsNoticed() throws {
         var log = try Fixture.newLog()
         try log.commit(Fixture.write(1, Fixture.entries(1...80, bytes: 100)))

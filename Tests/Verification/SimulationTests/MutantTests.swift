@@ -68,7 +68,7 @@ import TestSupport
             Regression(mutant: .lateSuccessTakesSeats, seed: 35),
             Regression(mutant: .lateSuccessNotOwed, seed: 5),
             Regression(mutant: .cancelledOrderNotOwed, seed: 1),
-            Regression(mutant: .chargedTwice, seed: 954),
+            Regression(mutant: .chargedTwice, seed: 33),
             Regression(mutant: .freedWhileBuyerActs, seed: 2),
             Regression(mutant: .partNotOwed, seed: 2),
             Regression(mutant: .appliedAgain, seed: 5),

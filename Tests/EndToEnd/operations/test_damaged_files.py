@@ -1,0 +1,53 @@
+"""Files that a node of `new-cluster` has lost, or must lose."""
+
+import os
+import re
+
+from cluster import wait_until
+from commands import HOLDFAST, attempt, run, running
+from holdfast import Client
+from ports import reserve_base_port
+
+
+class Node:
+    """A cluster of one node."""
+
+    def __init__(self, folder, port, settings=""):
+        site = folder / "tickets"
+        run(HOLDFAST, "new-cluster", "--node", f"127.0.0.1:{port}", "--payments", "own",
+            "--dir", site)
+        self.config, self.data = site / "node-1/holdfast/node.json", folder / "data"
+        self.log = folder / "node.log"
+        self.config.write_text(re.sub(
+            r'"data_dir": "[^"]*",', f'"data_dir": "{self.data}", {settings}',
+            self.config.read_text()))
+        run(HOLDFAST, "init", "--new-cluster", "--config", self.config)
+        self.admin = Client([f"http://127.0.0.1:{port}"], (site / "admin-key").read_text().strip(),
+                            timeout=120)
+
+    def running(self):
+        with self.log.open("a") as log:
+            return running(HOLDFAST, "serve", "--config", self.config, stderr=os.dup(log.fileno()))
+
+    def add_venue(self, name, seats=1):
+        rows = [{"id": "A", "seats": [f"{name}.{number}" for number in range(seats)]}]
+        hall = {"name": name, "sections": [{"id": "S", "name": "Stalls", "rows": rows}]}
+        return self.admin.call("POST", "/venues", hall, key=name).json["venue_id"]
+
+    def log_files(self):
+        return sorted(self.data.glob("wal/*.wal"))
+
+
+def test_a_node_without_its_newest_log_file_does_not_start(tmp_path):
+    with reserve_base_port() as base:
+        node = Node(tmp_path, base + 1, '"log_segment_bytes": 65536,')
+        with node.running():
+            names = (f"hall-{number}" for number in range(1000))
+            while len(node.log_files()) < 2:
+                node.add_venue(next(names), seats=500)
+        newest = node.log_files()[-1]
+        newest.unlink()
+        for words in (["verify", node.data], ["check", "--config", node.config],
+                      ["serve", "--config", node.config]):
+            done = attempt(HOLDFAST, *words, timeout=60)
+            assert done.returncode and f"{newest.name} is missing" in done.stdout, done.stdout
