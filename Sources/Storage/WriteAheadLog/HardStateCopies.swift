@@ -132,6 +132,13 @@ struct HardStateCopies {
         return newest
     }
 
+    /// Whether the copies were written, and neither can be read. A crash tears at most one.
+    static func areLost(
+        in directory: String, of identity: NodeIdentity, on disk: inout some Disk
+    ) -> Bool {
+        newest(in: directory, of: identity, on: &disk) == nil && areSealed(in: directory, on: &disk)
+    }
+
     /// Whether no earlier version has opened the log since the copies were written.
     private static func areSealed(in directory: String, on disk: inout some Disk) -> Bool {
         disk.firstBytes(seal.count + 1, of: "\(directory)/\(sealName)") == seal

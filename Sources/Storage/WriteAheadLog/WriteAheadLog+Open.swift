@@ -51,6 +51,14 @@ extension WriteAheadLog {
         }
     }
 
+    /// Whether both copies of the term and vote are damaged or missing. `open` writes them again.
+    package static func hasLostVotes(
+        in directory: String, of identity: NodeIdentity, on disk: D
+    ) -> Bool {
+        var disk = disk
+        return HardStateCopies.areLost(in: directory, of: identity, on: &disk)
+    }
+
     /// Reads the log, drops a torn tail, and makes the rest durable. A process that was killed, or
     /// whose sync failed, may have left it only in the page cache. Damage and mismatches are found
     /// before anything is changed. You may call this again after any error.

@@ -136,8 +136,8 @@ private struct Verifier {
             cluster: owner.cluster, group: owner.group, node: owner.node,
             incarnation: Incarnation(owner.incarnation))
         do {
-            var log = try LogReader(
-                disk: PosixDisk(for: .reading), directory: directory, identity: identity)
+            let disk = PosixDisk(for: .reading)
+            var log = try LogReader(disk: disk, directory: directory, identity: identity)
             defer { log.close() }
             if let damage = log.damage { throw damage }
             if verification.isSound {
@@ -154,6 +154,9 @@ private struct Verifier {
                     .flawed(
                         "\(directory): entry \(unreadable.rawValue) was written by a newer "
                             + "version; use that version"))
+            } else if WriteAheadLog.hasLostVotes(in: directory, of: identity, on: disk) {
+                let advice = "The next start writes them again from the log. Check the disk"
+                record("log", .flawed("\(directory): vote.1 and vote.2 are damaged. \(advice)"))
             } else {
                 record("log", .sound(summary(of: log)))
             }

@@ -51,3 +51,19 @@ def test_a_node_without_its_newest_log_file_does_not_start(tmp_path):
                       ["serve", "--config", node.config]):
             done = attempt(HOLDFAST, *words, timeout=60)
             assert done.returncode and f"{newest.name} is missing" in done.stdout, done.stdout
+
+
+def test_damaged_vote_files_are_reported_and_written_again(tmp_path):
+    with reserve_base_port() as base:
+        node = Node(tmp_path, base + 1)
+        with node.running():
+            node.add_venue("hall")
+        for name in ("vote.1", "vote.2"):
+            assert attempt(HOLDFAST, "verify", node.data).returncode == 0
+            (node.data / "wal" / name).write_bytes(b"x" * 1024)
+        done = attempt(HOLDFAST, "verify", node.data)
+        assert done.returncode and "vote.1 and vote.2 are damaged" in done.stdout
+        with node.running():
+            node.add_venue("other")
+        assert node.log.read_text().count("vote.1 and vote.2 are damaged") == 1
+        run(HOLDFAST, "verify", node.data)

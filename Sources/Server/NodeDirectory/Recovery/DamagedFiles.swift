@@ -89,6 +89,10 @@ extension DataDirectory {
         if let installed = try SnapshotInstallation.finish(self, identity) {
             logger.info("snapshot installed", ["index": .integer(Int64(installed.index.rawValue))])
         }
+        let disk = PosixDisk(for: .reading)
+        if WriteAheadLog.hasLostVotes(in: logDirectory, of: identity.node, on: disk) {
+            logger.warn("vote.1 and vote.2 are damaged, so they are written again; check the disk")
+        }
         let node = try RecoveredNode(self, identity, on: PosixDisk())
         if let segment = node.removedSegment {
             logger.warn(
