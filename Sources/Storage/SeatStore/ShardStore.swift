@@ -164,6 +164,15 @@ package final class ShardStore {
                 outcome: .checkpointedByAnother, walFrames: nil, framesLeft: nil)
         }
     }
+
+    /// Moves the WAL's pages into the database, and cuts the WAL to 0 bytes, without waiting.
+    /// - Returns: false if a reader still needs the WAL.
+    package func emptyWAL() throws(StoreError) -> Bool {
+        try connection.execute("PRAGMA busy_timeout = 0")
+        let usualTimeout = ShardFile.busyTimeoutMilliseconds
+        defer { try? connection.execute("PRAGMA busy_timeout = \(usualTimeout)") }
+        return try connection.value("PRAGMA wal_checkpoint(TRUNCATE)") == "0"
+    }
 }
 
 /// The result of a checkpoint.

@@ -94,6 +94,14 @@ extension WriteAheadLog {
         dropSpare()
     }
 
+    /// Begins a new segment, so that compaction can remove all present entries. Does nothing if it
+    /// already can, or while the disk is full.
+    package mutating func endSegment() throws(WALError) {
+        let current = segments[segments.count - 1]
+        guard !current.entries.isEmpty || !current.baseIsLive, !waitsForSpace else { return }
+        try stoppingOnFailure { (log) throws(WALError) in try log.rollOver() }
+    }
+
     /// Ends the current segment and begins the next. The current segment is synced first, so the
     /// next segment's existence proves that it is complete. If the disk refuses, the current
     /// segment grows by `preallocatedBytes` before the next attempt.

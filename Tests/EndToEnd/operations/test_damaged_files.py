@@ -1,8 +1,9 @@
 """Files that a node of `new-cluster` has lost, or must lose."""
 
-import os
+import contextlib
 import re
 
+from calls import in_days
 from cluster import wait_until
 from commands import HOLDFAST, attempt, run, running
 from holdfast import Client
@@ -25,9 +26,11 @@ class Node:
         self.admin = Client([f"http://127.0.0.1:{port}"], (site / "admin-key").read_text().strip(),
                             timeout=120)
 
+    @contextlib.contextmanager
     def running(self):
-        with self.log.open("a") as log:
-            return running(HOLDFAST, "serve", "--config", self.config, stderr=os.dup(log.fileno()))
+        command = [HOLDFAST, "serve", "--config", self.config]
+        with self.log.open("a") as log, running(*command, stderr=log):
+            yield
 
     def add_venue(self, name, seats=1):
         rows = [{"id": "A", "seats": [f"{name}.{number}" for number in range(seats)]}]
@@ -67,3 +70,29 @@ def test_damaged_vote_files_are_reported_and_written_again(tmp_path):
             node.add_venue("other")
         assert node.log.read_text().count("vote.1 and vote.2 are damaged") == 1
         run(HOLDFAST, "verify", node.data)
+
+
+def test_an_erased_name_leaves_every_file(tmp_path):
+    def files_with(text):
+        found = []
+        for file in node.data.rglob("*"):
+            with contextlib.suppress(OSError):
+                found += [file.name] * (text.encode() in file.read_bytes())
+        return found
+
+    with reserve_base_port() as base:
+        node = Node(tmp_path, base + 1, '"log_retention_seconds": 4,')
+        with node.running():
+            show = {"name": "Lear", "venue_id": node.add_venue("hall", seats=2), "currency": "EUR",
+                    "starts_at": in_days(30), "prices": {"*": 0}}
+            event = node.admin.call("POST", "/events", show, key="lear").json["event_id"]
+            for user in ("ann", "ben"):
+                held = node.admin.hold(event, key=user, user_id=user, pick={"quantity": 1},
+                                       holder={"email": f"{user}@example.org"})["hold_id"]
+                order = node.admin.call("POST", f"/reservations/{held}/commit",
+                                        {"idempotency_key": user}).json["order_id"]
+            wait_until(lambda: any("sqlite" in name for name in files_with("ann@example.org")))
+            node.admin.call("DELETE", "/users/ann/personal-data")
+            wait_until(lambda: not files_with("ann@example.org"), "the end of Ann's address")
+        with node.running():
+            assert node.admin.order(order)["holder"]["email"] == "ben@example.org"

@@ -11,11 +11,18 @@ import Wire
 /// for a member that is too far behind. A backup is a snapshot that is sent to a client. The
 /// snapshot thread does the work, and reports here.
 extension Node {
+    /// Tells the core which entries neither the shards nor a snapshot need.
+    func offerCompaction() {
+        handle(.checkpointed(checkpointedIndex, snapshot: oldestSnapshotIndex))
+    }
+
     /// Handles a report from the snapshot thread. Most reports are for peers.
     func take(_ report: SnapshotReport) {
         switch report {
         case .snapshotNeeded: administer(.snapshot)
-        case .logNeeded(let index): oldestSnapshotIndex = index
+        case .logNeeded(let index):
+            oldestSnapshotIndex = index
+            offerCompaction()
         case .made(let position, let bytes):
             isMakingSnapshot = false
             metrics.storage.snapshotsMade.add()

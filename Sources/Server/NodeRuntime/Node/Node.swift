@@ -84,6 +84,8 @@ final class Node {
     var coldOrderLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
     /// Downloaders of a snapshot need the log from this index on.
     var oldestSnapshotIndex: LogIndex?
+    /// Everything up to here is durable in every shard's file.
+    var checkpointedIndex = LogIndex.zero
     /// Whether a snapshot is being created. Meanwhile no other begins. If it is too old for a
     /// waiting backup, the snapshot thread asks again.
     var isMakingSnapshot = false
@@ -256,7 +258,8 @@ final class Node {
             flushes.removeAll { $0 == request }
             handle(.flushed(request))
         case .checkpointed(let index):
-            handle(.checkpointed(index, snapshot: oldestSnapshotIndex))
+            checkpointedIndex = index
+            offerCompaction()
         case .snapshot(let report):
             take(report)
         case .logFailed(let error):
@@ -329,6 +332,10 @@ final class Node {
         learnBootstrapNode()
         for write in effects.writes { post(.write(write)) }
         for fetch in effects.fetches { post(.fetch(fetch)) }
+        if effects.hasErased {
+            post(LogTask.erased(core.appliedIndex))
+            post(StorageTask.erased(core.appliedIndex))
+        }
         if let compaction = effects.logCompaction { post(.compact(compaction)) }
         while let (query, backup) = logReadRequests.popLast() { readLog(query, for: backup) }
         handOverRows()

@@ -66,7 +66,8 @@ package final class NodeProcess {
                     recovered.log,
                     space: LogSpace(
                         path: directory.path, bytesMax: configuration.logBytesMax,
-                        freeBytesMin: configuration.diskFreeBytesMin),
+                        freeBytesMin: configuration.diskFreeBytesMin,
+                        retention: configuration.core.logRetention),
                     inbox: mailboxes.log, outbox: mailboxes.node, metrics: metrics.storage),
                 try StorageThread.start(
                     recovered.store, in: directory, mailboxes, metrics: metrics.storage),

@@ -29,6 +29,8 @@ enum LogTask: Sendable {
     case fetch(LogFetch)
     case compact(LogCompaction)
     case read(LogRead)
+    /// Personal data was erased by this entry or an earlier one.
+    case erased(LogIndex)
 }
 
 /// How much disk space the log may use.
@@ -39,6 +41,8 @@ struct LogSpace: Sendable {
     let bytesMax: Int
     /// The space that must stay free, despite preallocation.
     let freeBytesMin: Int
+    /// How long the log keeps entries that it doesn't need.
+    let retention: Milliseconds
 
     func hasSpace(_ bytes: Int) -> Bool {
         guard let free = try? FileSystem.freeBytes(at: path) else { return true }
@@ -55,6 +59,7 @@ struct LogThread {
     private var fullDisk: FullDiskWatch
     /// Reports a full disk separately for the preallocated segment.
     private var fullDiskForSpare: FullDiskWatch
+    private var sweep: ErasureSweep
     /// Entries up to here may be removed from the front of the log.
     private var removableIndex = LogIndex.zero
     /// The segment that was last found unreadable.
@@ -85,7 +90,10 @@ struct LogThread {
             var thread = LogThread(
                 log: log, space: space, inbox: inbox, outbox: outbox, metrics: metrics,
                 fullDisk: FullDiskWatch(.log, outbox, metrics),
-                fullDiskForSpare: FullDiskWatch(.nextLogFile, outbox, metrics))
+                fullDiskForSpare: FullDiskWatch(.nextLogFile, outbox, metrics),
+                sweep: ErasureSweep(
+                    keepingFor: space.retention, last: log.last.index,
+                    at: SystemClock.monotonicNow()))
             do throws(WALError) {
                 try thread.run()
             } catch {
@@ -102,6 +110,7 @@ struct LogThread {
         while true {
             if SystemClock.monotonicNow() >= filesCheckedAt + Self.fileCheckInterval {
                 checkFiles()
+                try sweepErasures()
             }
             switch inbox.wait(into: &tasks, atMost: timeout ?? Self.fileCheckInterval) {
             case .messages:
@@ -109,6 +118,7 @@ struct LogThread {
                 let pauseEnd = try writeLogTasks(tasks)
                 try fetch(tasks)
                 try answerReads(tasks)
+                for case .erased(let index) in tasks { beginSweep(through: index) }
                 for case .compact(let compaction) in tasks { try compact(compaction) }
                 SystemClock.sleep(until: pauseEnd)
             case .timedOut:
@@ -276,8 +286,27 @@ struct LogThread {
                 targetIndex: compaction.targetIndex, safeIndex: compaction.safeIndex,
                 bytesMax: bytesMax)
         }
-        if log.base != base { post(.logCompacted(log.base)) }
+        if log.base != base {
+            post(.logCompacted(log.base))
+            if sweep.isPending(after: base.index) { log.dropSpare() }
+        }
         metrics.show(log)
+    }
+
+    /// A spare that was recycled from an old segment still has that segment's records. So the log
+    /// keeps no spare from before an erasure.
+    private mutating func beginSweep(through index: LogIndex) {
+        if !sweep.isPending(after: log.base.index) { log.dropSpare() }
+        sweep.erasedThrough = index
+    }
+
+    private mutating func sweepErasures() throws(WALError) {
+        guard let last = sweep.step(base: log.base.index, last: log.last.index, at: filesCheckedAt)
+        else { return }
+        let target = min(last, removableIndex)
+        try compact(LogCompaction(safeIndex: removableIndex, targetIndex: target))
+        guard sweep.isPending(after: log.base.index) else { return }
+        try attemptBackgroundWrite { (log) throws(WALError) in try log.endSegment() }
     }
 
     /// Does a step of background work.

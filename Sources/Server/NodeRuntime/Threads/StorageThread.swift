@@ -17,6 +17,8 @@ enum StorageTask: Sendable {
     case copy(LogPosition)
     /// The current voters, and whether they come from the log of a cluster that has begun.
     case voters([NodeID], isFromLog: Bool)
+    /// Personal data was erased by this entry or an earlier one.
+    case erased(LogIndex)
 }
 
 /// The thread that writes changed rows to the shards' SQLite files, some time after they changed in
@@ -42,6 +44,8 @@ struct StorageThread {
     /// Rows that haven't been written to the files yet, in order.
     private var unwritten: [ShardDelta] = []
     private var fullDisk: FullDiskWatch
+    /// An erasure whose former pages may still be in the WALs. A start assumes one.
+    private var erasedAt: LogIndex? = .zero
     /// Why `unwritten` couldn't be written.
     private var writeError: StoreError?
 
@@ -92,6 +96,7 @@ struct StorageThread {
             }
             try writeDeltas()
             try checkpoint()
+            try emptyWALsAfterErasure()
             if hasImportedVenue { trimMalloc() }
             hasImportedVenue = false
             if store.durableIndex > durableIndex {
@@ -113,6 +118,18 @@ struct StorageThread {
             if unwritten.isEmpty { fullDisk.writeSucceeded() }
         } catch {
             shardsToCheckpoint.append(shard)
+            try reportIfTransient(after: error)
+        }
+    }
+
+    /// SQLite reuses a WAL from its start, so old pages can stay at its end for good.
+    private mutating func emptyWALsAfterErasure() throws(StoreError) {
+        guard let index = erasedAt, store.durableIndex >= index else { return }
+        do throws(StoreError) {
+            var areEmpty = true
+            for shard in store.shards where try !shard.emptyWAL() { areEmpty = false }
+            if areEmpty { erasedAt = nil }
+        } catch {
             try reportIfTransient(after: error)
         }
     }
@@ -149,6 +166,7 @@ struct StorageThread {
         for task in tasks {
             switch task {
             case .write(let delta): take(delta)
+            case .erased(let index): erasedAt = index
             case .flush(let request): flushRequests.append(request)
             case .copy(let position):
                 try writeDeltas()

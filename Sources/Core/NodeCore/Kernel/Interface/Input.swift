@@ -80,6 +80,8 @@ package struct Effects: Sendable {
     /// `snapshotArrived`.
     package var snapshotSource: NodeID?
     package var logCompaction: LogCompaction?
+    /// An applied entry has erased personal data, which must now leave the log and SQLite's WALs.
+    package var hasErased = false
     package var providerCalls: [ProviderCall] = []
     package var events: [NodeEvent] = []
     /// The node must end, because it can no longer be trusted or can't continue.
@@ -103,6 +105,7 @@ package struct Effects: Sendable {
         snapshot = nil
         snapshotSource = nil
         logCompaction = nil
+        hasErased = false
         halt = nil
     }
 }

@@ -26,8 +26,9 @@ extension NodeCore {
         switch command {
         case .shard(_, .hold), .shard(_, .createEvent), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
-            .shard(_, .releaseHold), .shard(_, .feature), .shard(_, .erasePersonalData):
+            .shard(_, .releaseHold), .shard(_, .feature):
             break
+        case .shard(_, .erasePersonalData): effects.hasErased = true
         case .shard(let shard, .moveStep):
             features.moves.didApplyStep()
             handleUnnamedRefunds(of: shard, &effects)
