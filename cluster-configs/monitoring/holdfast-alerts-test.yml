@@ -125,6 +125,17 @@ tests:
             max_over_time(ALERTS{alertname="HoldfastNoLeader", alertstate="firing"}[1d]))
         eval_time: 5m
         exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  - name: HoldfastLogInDoubt
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_waits_for_member{member="3", job="holdfast-ill"}', values: 0 1x4}
+      - {series: 'holdfast_waits_for_member{member="3", job="holdfast-well"}', values: 0 1 0x3}
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastLogInDoubt", alertstate="firing"}[1d]))
+        eval_time: 5m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
   # Group 0 is healthy. Group 1 has lost its leader, and fails so few holds that their share of both
   # groups' holds would pass. Neither misses the other's nodes as peers.
   - name: EachGroupHasItsOwnAlerts

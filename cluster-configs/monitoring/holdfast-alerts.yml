@@ -119,6 +119,16 @@ groups:
             No node of {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} reports that
             it is the leader.
           runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#no-leader'
+      - alert: HoldfastLogInDoubt
+        expr: max by (job, group, member) (holdfast_waits_for_member) > 0
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: Nobody can buy, because a node waits for a member that may have its last sales
+          description: >-
+            A node of {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} may have lost
+            its last entries, and waits for node {{ $labels.member }}.
+          runbook_url: '{{ $externalLabels.runbook }}/Cluster.md#a-node-in-doubt'
       - alert: HoldfastUnwatched
         expr: absent(up{job=~"holdfast.*"})
         for: 1m

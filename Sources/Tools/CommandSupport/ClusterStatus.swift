@@ -65,6 +65,8 @@ package struct ClusterStatus {
     package let commit: Int64
     package let members: [Member]
     package let impairments: [Impairment]
+    /// The members that may have the only copy of entries that this node has lost.
+    package let awaited: [String]
     package let shards: Int64?
     package let featureLevel: Int64?
     /// The highest feature level that the node's program supports.
@@ -106,6 +108,7 @@ package struct ClusterStatus {
         impairments = document.list("impairments").map {
             Impairment(code: $0["code"]?.text ?? "", detail: $0["detail"]?.text ?? "")
         }
+        awaited = document.list("waits_for").compactMap(\.text)
         paymentProvider = document["payment_provider"]?.text
         program = document["program"].flatMap(Self.describe)
         if let incarnation = document["incarnation"]?.text, let url = document["http_url"]?.text,
@@ -133,11 +136,13 @@ package struct ClusterStatus {
     package func member(_ id: String) -> Member? { members.first { $0.id == id } }
 
     /// The status as a table for people.
-    package var table: String {
+    /// - Parameter waiting: the members that are in doubt, and so don't vote.
+    package func table(waiting: [String]) -> String {
         let head = ["NODE", "ROLE", "HEALTHY", "MATCH", "URL", "RAFT"]
         let rows = members.map { member in
             [
-                member.id, member.role?.description ?? "", member.isHealthy ? "yes" : "no",
+                member.id, member.role?.description ?? "",
+                waiting.contains(member.id) ? "in doubt" : member.isHealthy ? "yes" : "no",
                 member.match.map { "\($0)" } ?? "-", member.url, member.raftAddress,
             ]
         }

@@ -43,6 +43,7 @@ export const words = {
     nobodyAnswers: "Kein Knoten antwortet",
     oversell: "Die Dateien eines Knotens widersprechen sich bei einem Platz",
     state_disputed: "Der Verkauf steht still, weil die Knoten uneins sind, wem ein Platz gehört",
+    log_in_doubt: "Der Verkauf steht still, weil ein Knoten mit den letzten Verkäufen fehlt",
     noLeader: "Der Verkauf steht still, weil kein Knoten führt",
     writes_stalled: "Der Verkauf steht still, weil Platten voll oder defekt sind",
     storage_full: "Keine neuen Reservierungen, weil Platten voll sind",

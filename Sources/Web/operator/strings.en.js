@@ -41,6 +41,7 @@ export const words = {
     nobodyAnswers: "No nodes are responding",
     oversell: "A node's files contradict each other about a seat",
     state_disputed: "Sales have stopped because the nodes disagree about who has a seat",
+    log_in_doubt: "Sales have stopped because a silent node may have the last sales",
     noLeader: "Sales have stopped because there is no leader",
     writes_stalled: "Sales have stopped because disks are full or broken",
     storage_full: "New holds are refused because disks are full",

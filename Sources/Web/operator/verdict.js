@@ -17,6 +17,7 @@ const known = {
   nobodyAnswers: ["connection", "No leader"],
   oversell: ["keep", "Oversell"],
   state_disputed: ["keep", "Divergence"],
+  log_in_doubt: ["read", "A node in doubt"],
   noLeader: ["start", "No leader"],
   writes_stalled: ["room", "Disks that hang on a majority"],
   under_repair: ["read", "Restore a backup"],

@@ -85,6 +85,7 @@ extension WorstCalls {
         case .removeMember: [Call(endpoint, "no member", "/cluster/members/9")]
         case .readPageFile: [Call(endpoint, "a large one", "/pages/buyer/style.css")]
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .flush, .beginSnapshot,
+            .acceptLoss,
             .backup, .readLog, .readDescription, .killNode, .readBuyerPage, .readOperatorPage,
             .readLastDay, .listGroups, .listProblems, .reportHealth,
             .readPaymentForm, .readOrganizerPage, .readDoorPage:

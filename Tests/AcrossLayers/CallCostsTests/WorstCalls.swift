@@ -67,7 +67,7 @@ struct WorstCalls {
             wishes(endpoint)
         case .health, .readiness, .leadership, .metrics, .clusterStatus, .addMember,
             .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup, .readLog,
-            .readDescription, .listGroups,
+            .readDescription, .listGroups, .acceptLoss,
             .killNode, .readBuyerPage, .readOperatorPage, .readPageFile, .readPaymentForm,
             .readLastDay, .listProblems, .reportHealth,
             .readOrganizerPage, .readDoorPage:

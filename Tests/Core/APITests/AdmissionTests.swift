@@ -73,7 +73,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .addMember, .removeMember, .transferLeadership, .flush, .beginSnapshot, .backup,
-            .readLog,
+            .readLog, .acceptLoss,
             .killNode,
         ],
         [401, 403, 403, 403, 200, 403, 200]

@@ -127,7 +127,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.cancelOrder, .outcome(.order(Sample.orderView(.cancelled), .first))),
     (.webhook, .outcome(.payment(Sample.paymentDetails(.succeeded), .first))),
     (.transferLeadership, .outcome(.done)), (.flush, .outcome(.done)),
-    (.beginSnapshot, .outcome(.done)),
+    (.beginSnapshot, .outcome(.done)), (.acceptLoss, .outcome(.done)),
     (.addMember, .outcome(.done)), (.removeMember, .outcome(.done)),
 ]
 

@@ -44,7 +44,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     ("/payments/webhooks/p", "POST"), ("/healthz", "GET, HEAD"), ("/readyz", "GET, HEAD"),
     ("/leaderz", "GET, HEAD"), ("/metrics", "GET, HEAD"), ("/cluster/status", "GET, HEAD"),
     ("/cluster/members", "POST"), ("/cluster/members/4", "DELETE"),
-    ("/cluster/transfer", "POST"), ("/cluster/flush", "POST"),
+    ("/cluster/transfer", "POST"), ("/cluster/flush", "POST"), ("/cluster/accept-loss", "POST"),
     ("/cluster/snapshot", "POST"), ("/cluster/backup", "GET, HEAD"),
 ])
 func wrongMethodIsAnsweredWithTheAllowedOnes(_ path: String, _ allow: String) {

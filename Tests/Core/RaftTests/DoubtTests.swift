@@ -63,6 +63,21 @@ struct DoubtTests {
         #expect(stored == [ForcedElection(term: bench.raft.term, lastKept: at(1, 2))])
     }
 
+    @Test func nodeInDoubtWaitsUntilAnOperatorAcceptsTheLoss() throws {
+        var bench = try bench(doubtTicks: .max)
+        bench.hear([2: claim(at(1, 2))], ticks: 1_000_000)
+        #expect(!askForVote(&bench, for: at(1, 2)) && bench.raft.awaitedMembers == [NodeID(3)])
+        bench.perform { raft, _ in raft.acceptLoss() }
+        #expect(askForVote(&bench, for: at(1, 2)) && bench.raft.forcedElections.count == 1)
+    }
+
+    @Test func acceptingALossDoesNothingUnlessTheNodeWaits() throws {
+        var bench = try bench(doubtTicks: .max)
+        bench.hear([2: claim(at(1, 2)), 3: claim(at(1, 3))])
+        bench.perform { raft, _ in raft.acceptLoss() }
+        #expect(bench.raft.awaitsAllLogs)
+    }
+
     @Test func timeOfDoubtRunsOnlyWhileAMajorityIsHeard() throws {
         var bench = try bench()
         bench.hear([:], ticks: 1_000)

@@ -33,6 +33,7 @@ WITHOUT_STORY = {
     "POST /cluster/transfer",
     "POST /cluster/flush",
     "POST /cluster/snapshot",
+    "POST /cluster/accept-loss",
     "POST /cluster/kill",
 }
 

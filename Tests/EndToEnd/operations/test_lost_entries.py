@@ -6,12 +6,14 @@ import re
 import shutil
 import signal
 import struct
+import subprocess
 import time
+import urllib.request
 
 import pytest
 from cash_sales import HALL, buy, hold
 from cluster import ROOT, Cluster, wait_until
-from commands import HOLDFAST, PROGRAMS, attempt, require, run
+from commands import HOLDFAST, PATIENT, PROGRAMS, attempt, require, run
 from holdfast import Client, HoldfastError
 from ports import free_port
 from problems import await_problems, health
@@ -174,17 +176,33 @@ def test_node_that_returns_too_late_with_only_a_hold_drops_it_and_rejoins(tmp_pa
             shop.ask("GET", f"/reservations/{outage.order['hold_id']}", at=keeper)
 
 
-@pytest.mark.slow
-def test_node_in_doubt_waits_until_it_is_restarted_with_a_limit(tmp_path):
+def test_node_in_doubt_says_whom_it_waits_for_until_the_loss_is_accepted(tmp_path):
     with Cluster(tmp_path / "cluster") as shop:
         outage = Outage(shop)
         await_wait(shop, outage.torn, outage.keeper)
-        with pytest.raises(HoldfastError):
-            buy(shop, Client(outage.others, shop.key, timeout=70))
-        shop.do("stop", str(outage.torn))
-        set_wait(outage.data(outage.torn), 1)
-        shop.do("start", str(outage.torn))
+        torn, other = outage.others
+        metrics = urllib.request.urlopen(f"{torn}/metrics").read().decode()
+        assert f'holdfast_waits_for_member{{member="{outage.keeper}"}} 1' in metrics
+        shown = attempt(HOLDFAST, "cluster", "status", "--url", other, "--wait", 0).stdout
+        assert re.search(rf"(?m)^{outage.torn} +\w+ +in doubt", shown), shown
+        assert f"waits for node {outage.keeper}" in shown and "accept-loss" in shown
+
+        kept = outage.data(outage.keeper)
+        for name in ("wal", "shards"):
+            shutil.rmtree(kept / name)
+        shop.attempt("start", str(outage.keeper))
+        wait_until(lambda: "runs without its data" in str(health(torn, shop.key)), "/health")
+        shown = attempt(HOLDFAST, "cluster", "status", "--url", other, "--wait", 0).stdout
+        assert f"without data: node {outage.keeper}" in shown
+
+        accept = [HOLDFAST, "cluster", "accept-loss", "--url", other, *PATIENT,
+                  "--key-file", shop.folder / "admin-key"]
+        asked = attempt(*accept, stdin=subprocess.DEVNULL)
+        assert asked.returncode == 1 and f"waits for node {outage.keeper}" in asked.stdout
+        assert status(shop, outage.torn)["waits_for"] == [str(outage.keeper)]
+        run(*accept, "--yes")
         buy(shop)
+        assert "no loss to accept" in attempt(*accept, "--yes").stdout
         assert "may have the only copy of the last sales; keep its disk" in outage.log(outage.torn)
 
 

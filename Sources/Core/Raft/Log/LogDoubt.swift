@@ -12,9 +12,10 @@
 // - It has heard every member in a later term, and the log is as new as all of theirs.
 // - The log is as new as that of a former leader of T or a later term, which has kept running.
 //
-// A may never return, so B stops waiting after `doubtTicks`. If B then votes for a log that may not
-// be the newest, that is a *forced election* (`ForcedElections.swift`). Even then, B passes over no
-// newer log that it hears, so a forced election loses only what silent members have.
+// A may never return, so an operator can end the wait, or limit it to `doubtTicks`. If B then votes
+// for a log that may not be the newest, that is a *forced election* (`ForcedElections.swift`). Even
+// then, B passes over no newer log that it hears, so a forced election loses only what silent
+// members have.
 //
 // The doubt ends when the node has caught up with a leader. `Doubt.md` argues each of these rules,
 // and a model checker explores them.
@@ -69,6 +70,8 @@ struct LogDoubt: Sendable {
     let term: Term
     /// For how long a majority has been heard without a leader.
     fileprivate var waitedTicks: UInt32 = 0
+    /// Whether an operator has ended the wait of this outage.
+    fileprivate var isLossAccepted = false
     fileprivate var ticksWithLeader = 0
     /// Each member's latest claim.
     fileprivate var claims: [NodeID: LogClaim] = [:]
@@ -101,9 +104,9 @@ extension Raft {
     /// Whether this node may lack entries that it had acknowledged before it started.
     package var isInDoubt: Bool { doubt != nil }
 
-    /// Whether this node is in doubt, and its time to wait for silent members hasn't run out.
+    /// Whether this node is in doubt, and hasn't given up waiting for silent members.
     package var awaitsAllLogs: Bool {
-        doubt.map { $0.waitedTicks < configuration.doubtTicks } ?? false
+        doubt.map { !$0.isLossAccepted && $0.waitedTicks < configuration.doubtTicks } ?? false
     }
 
     /// The members that may have this node's lost entries, if no log that it hears is known to.
@@ -114,6 +117,11 @@ extension Raft {
         return otherMembers(doubt).filter {
             !doubt.heard.contains($0) || lastAfterDoubtTerm(of: $0, doubt) == nil
         }
+    }
+
+    /// Gives up waiting for `awaitedMembers`, and so gives up the entries that only they have.
+    package mutating func acceptLoss() {
+        if !awaitedMembers.isEmpty { doubt?.isLossAccepted = true }
     }
 
     /// What this node tells the others about its log.
@@ -181,7 +189,9 @@ extension Raft {
         doubt.heard = members.filter { doubt.claims[$0] != nil }.sorted()
         guard leader == nil else {
             doubt.ticksWithLeader += ticks
-            if doubt.ticksWithLeader >= LogDoubt.lastingLeaderTicks { doubt.waitedTicks = 0 }
+            if doubt.ticksWithLeader >= LogDoubt.lastingLeaderTicks {
+                (doubt.waitedTicks, doubt.isLossAccepted) = (0, false)
+            }
             return
         }
         doubt.ticksWithLeader = 0

@@ -59,11 +59,12 @@ extension Node {
         checks.oldNodes = checks.oldNodes.filter {
             now.monotonic < $0.value + HealthChecks.oldNodeSilenceMax
         }
+        let (members, awaited) = (core.memberNews, core.raft.awaitedMembers)
         let findings =
             findingsOfNode()
             + Finding.ofMembers(
-                core.memberNews, awaited: core.raft.awaitedMembers, seenBy: core.raft.id,
-                leader: core.raft.leader, at: now.monotonic)
+                members, awaited: awaited, wiped: awaited.filter { core.wasHeard($0) },
+                seenBy: core.raft.id, leader: core.raft.leader, at: now.monotonic)
             + findingsOfRefunds() + findingsOfEventsInPast()
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
@@ -71,6 +72,8 @@ extension Node {
         let organizations = Self.organizations(of: totals.ownersOfLiveEvents)
         let board = health.use { board in
             board.organizations = organizations
+            board.isAwaited = [:]
+            for id in members.map(\.id) + awaited { board.isAwaited[id] = awaited.contains(id) }
             board.post(own, isFirstHand: true, at: now)
             return board
         }
@@ -203,8 +206,8 @@ final class SharedHealth: Sendable {
         board.withLock { body(&$0) }
     }
 
-    /// Shows the daemons that may run on each machine. Their names aren't known at startup, so they
-    /// aren't among the `NodeMetrics`.
+    /// Shows the daemons that may run on each machine, and the awaited members. Their names aren't
+    /// known at startup, so they aren't among the `NodeMetrics`.
     func prometheusText(at now: MonotonicTime) -> [UInt8] {
         var labels: [[MetricLabelPair]] = []
         var seconds: [Int64] = []
@@ -223,6 +226,11 @@ final class SharedHealth: Sendable {
             "Time since each backup, off-site program and webhook standby last reported.",
             labels: labels)
         for (gauge, age) in zip(gauges, seconds) { gauge.set(age) }
+        let members = use { $0.isAwaited }.sorted { $0.key < $1.key }
+        let waits = registry.gauges(
+            "waits_for_member", "1 if this node is in doubt, and waits for that member's log.",
+            labels: members.map { [MetricLabelPair("member", $0.key.description)] })
+        for (gauge, member) in zip(waits, members) { gauge.set(member.value ? 1 : 0) }
         return registry.prometheusText()
     }
 }

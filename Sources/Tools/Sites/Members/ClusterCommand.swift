@@ -53,6 +53,7 @@ package enum ClusterCommand {
                     [.positional("[ID]")],
                     example: "holdfast cluster transfer 2 --key-file admin-key"
                 ) { try $0.transfer(to: $1.first) },
+                DoubtWait.verb,
             ])
     }
 
@@ -88,7 +89,8 @@ package enum ClusterCommand {
         switch arguments.form {
         case .json: writeToStandardOutput(json: status.bytes)
         case .text:
-            writeToStandardOutput(status.table)
+            let wait = DoubtWait(in: status, client)
+            writeToStandardOutput(status.table(waiting: wait.nodes.map(\.node)))
             // After the table, because a node may answer late.
             let reports = client.reports(of: status)
             for (impairment, nodes) in reports.groups(by: \.impairments) {
@@ -102,7 +104,7 @@ package enum ClusterCommand {
             if reports.contains(where: { $0.status.paymentProvider == simulated }) {
                 writeToStandardOutput("warning: \(PaymentProviderKind.simulationWarning)\n")
             }
-            writeToStandardOutput(explanation(of: status, client))
+            writeToStandardOutput(wait.advice ?? explanation(of: status, client))
         }
         return status.leader == nil ? ExitCode.failure : ExitCode.success
     }

@@ -12,7 +12,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
     let id =
         switch endpoint {
         case .createVenue, .createEvent, .listEvents, .health, .readiness, .leadership, .metrics,
-            .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
+            .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot, .acceptLoss,
             .backup, .readLog, .listChanges, .readDescription, .killNode, .readBuyerPage,
             .readOperatorPage,
             .readSeatingPlan, .readLastDay, .listProblems, .reportHealth,

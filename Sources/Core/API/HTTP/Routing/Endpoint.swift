@@ -28,6 +28,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case listProblems, reportHealth
     case health, readiness, leadership, metrics, readLastDay, readDescription, listGroups
     case clusterStatus, addMember, removeMember, transferLeadership, flush, beginSnapshot, backup
+    case acceptLoss
     case readLog, killNode
     case readBuyerPage, readOperatorPage, readOrganizerPage, readDoorPage, readPageFile
     case returnFromPayment

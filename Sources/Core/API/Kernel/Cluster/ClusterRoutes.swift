@@ -50,6 +50,11 @@ extension RouteGroup {
                 "Take a snapshot on this node", [.anyNode], answers: [.json(.accepted, .progress)]
             ) { _, _ in .submit(.administer(.snapshot)) },
             Route(
+                .acceptLoss, .post, "/cluster/accept-loss", for: .operator,
+                "End this node's wait for members that may have its last sales", [.anyNode],
+                answers: [.empty]
+            ) { _, _ in .submit(.administer(.acceptLoss)) },
+            Route(
                 .backup, .get, "/cluster/backup", for: .operator,
                 "Download a backup of the whole cluster as a tar archive", [.largeResponse],
                 answers: [.other("application/x-tar", .bytes)],

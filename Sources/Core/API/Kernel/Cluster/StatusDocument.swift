@@ -36,6 +36,9 @@ extension NamedSchema {
         fields.always("removed", status?.isRemoved)
         fields.ifTrue("may_be_killed", configuration?.mayBeKilled)
         fields.list("impairments", status?.impairments, .impairment)
+        fields.when(status?.awaited != []) {
+            $0.always("waits_for", status?.awaited.map(\.description), as: .list(of: .nodeID))
+        }
         fields.optional("payment_provider", configuration?.paymentProvider)
         fields.optional("program", configuration?.program, .program)
     }

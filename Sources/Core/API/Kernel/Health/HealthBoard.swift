@@ -30,6 +30,8 @@ package struct HealthBoard: Sendable {
     /// The organizations that have live events. Nil stands for events without an organization. Each
     /// one needs its own watched daemons, or daemons that serve all organizations.
     package var organizations: [String?] = []
+    /// For each member, whether this node is in doubt and waits for it.
+    package var isAwaited: [NodeID: Bool] = [:]
 
     /// How long a report counts. That is longer than a restart, and than several intervals between
     /// a daemon's reports.

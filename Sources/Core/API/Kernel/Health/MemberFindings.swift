@@ -56,9 +56,10 @@ extension Finding {
     /// Returns the silent nodes, and the settings that differ. Nodes that see the same thing
     /// produce the same text, so that the list of incidents has it only once.
     /// - Parameter awaited: the members for which this node waits, because it is in doubt.
+    /// - Parameter wiped: those of them whose node runs, but has lost its data.
     package static func ofMembers(
-        _ members: [MemberNews], awaited: [NodeID], seenBy own: NodeID, leader: NodeID?,
-        at now: MonotonicTime
+        _ members: [MemberNews], awaited: [NodeID], wiped: [NodeID] = [], seenBy own: NodeID,
+        leader: NodeID?, at now: MonotonicTime
     ) -> [Finding] {
         func isHeard(_ member: MemberNews, within span: Milliseconds) -> Bool {
             member.heardAt.map { now < $0 + span } ?? false
@@ -68,7 +69,7 @@ extension Finding {
         let silent = members.filter { !isHeard($0, within: silenceMin) }
         let isInMinority = 2 * silent.count >= members.count
         // `dropFirst` skips `clusterSecret`, which is never reported.
-        return awaited.map { wait(of: own, for: $0) }
+        return awaited.map { wait(of: own, for: $0, isWiped: wiped.contains($0)) }
             + silent.filter { !awaited.contains($0.id) }.map {
                 silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
             }
@@ -90,12 +91,16 @@ extension Finding {
     }
 
     /// Describes a node in doubt that waits for a member.
-    private static func wait(of own: NodeID, for member: NodeID) -> Finding {
-        Finding(
-            code: HealthCode.memberDown.rawValue,
+    private static func wait(of own: NodeID, for member: NodeID, isWiped: Bool) -> Finding {
+        let advice =
+            isWiped
+            ? "Node \(member) runs without its data, so bring that data back."
+            : "Start node \(member) with its data."
+        return Finding(
+            code: HealthCode.logInDoubt.rawValue,
             detail: "Node \(own) may have lost its last entries, and waits for node \(member), "
-                + "which may have the only copy. Start node \(member) with its data, or see \"A "
-                + "node in doubt\" in the runbook.", gracePeriod: silenceMin)
+                + "which may have the only copy. \(advice) If you can't, run `holdfast cluster "
+                + "accept-loss`.", gracePeriod: silenceMin)
     }
 
     /// Describes a silent member. The cause may be this node's own network. So the text blames the

@@ -31,7 +31,7 @@ extension NodeCore {
             digest: inventory.digest, incarnation: configuration.raft.incarnation,
             bootstrapNode: raft.membership.bootstrapNode,
             featureLevel: members.heldBackLevel ?? members.featureLevel,
-            isRemoved: isRemoved, impairments: impairments)
+            isRemoved: isRemoved, impairments: impairments, awaited: raft.awaitedMembers)
     }
 
     private var memberStatuses: [MemberStatus] {
@@ -58,7 +58,7 @@ extension NodeCore {
     }
 
     /// Whether this node has heard from the member within the last second.
-    func wasHeard(_ id: NodeID) -> Bool {
+    package func wasHeard(_ id: NodeID) -> Bool {
         clocks.peers.silence(of: id, at: now.monotonic).map { $0 <= .seconds(1) } ?? false
     }
 

@@ -212,11 +212,13 @@ package struct StatusView: Sendable {
     /// Whether the node used to be a member and no longer is.
     package var isRemoved: Bool
     package var impairments: [Impairment]
+    /// The members for which this node waits, because it is in doubt.
+    package var awaited: [NodeID]
     package init(
         id: NodeID, role: RoleName, term: Term, leader: NodeID?, commitIndex: LogIndex,
         appliedIndex: LogIndex, members: [MemberStatus], digest: UInt64,
         incarnation: Incarnation, bootstrapNode: NodeInstance?, featureLevel: FeatureLevel,
-        isRemoved: Bool = false, impairments: [Impairment] = []
+        isRemoved: Bool = false, impairments: [Impairment] = [], awaited: [NodeID] = []
     ) {
         self.id = id
         self.role = role
@@ -231,5 +233,6 @@ package struct StatusView: Sendable {
         self.featureLevel = featureLevel
         self.isRemoved = isRemoved
         self.impairments = impairments
+        self.awaited = awaited
     }
 }

@@ -398,6 +398,8 @@ package enum AdministrativeOperation: Sendable {
     case flush
     /// Starts a snapshot of everything applied so far. Answered immediately.
     case snapshot
+    /// Ends this node's wait for the members that may have entries which it has lost.
+    case acceptLoss
     /// Hands leadership over to this member, or to the best one.
     case transferLeadership(to: NodeID?)
     /// Adds or removes a member.

@@ -321,6 +321,9 @@ extension NodeCore {
         case .snapshot:
             writeBehind.beginSnapshot()
             answer(request, .outcome(.done), &effects)
+        case .acceptLoss:
+            raft.acceptLoss()
+            answer(request, .outcome(.done), &effects)
         case .transferLeadership(let target):
             guard isLeading else { return answer(request, notLeading, &effects) }
             answer(request, transferLeadership(to: target), &effects)
@@ -334,7 +337,7 @@ extension AdministrativeOperation {
     fileprivate var needsLeader: Bool {
         switch self {
         case .transferLeadership, .changeMembers: true
-        case .status, .flush, .snapshot: false
+        case .status, .flush, .snapshot, .acceptLoss: false
         }
     }
 }
