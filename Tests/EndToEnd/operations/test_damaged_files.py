@@ -56,6 +56,21 @@ def test_a_node_without_its_newest_log_file_does_not_start(tmp_path):
             assert done.returncode and f"{newest.name} is missing" in done.stdout, done.stdout
 
 
+def test_check_refuses_damage_to_an_entry_that_the_shards_have(tmp_path):
+    with reserve_base_port() as base:
+        node = Node(tmp_path, base + 1)
+        with node.running():
+            for name in ("first-hall", "second-hall"):
+                node.add_venue(name)
+                node.admin.call("POST", "/cluster/flush")
+        run(HOLDFAST, "check", "--config", node.config)
+        (file,) = node.log_files()
+        file.write_bytes(file.read_bytes().replace(b"first-hall", b"first-mall"))
+        for verb in ("check", "serve"):
+            done = attempt(HOLDFAST, verb, "--config", node.config, timeout=60)
+            assert done.returncode and "is damaged" in done.stdout, done.stdout
+
+
 def test_damaged_vote_files_are_reported_and_written_again(tmp_path):
     with reserve_base_port() as base:
         node = Node(tmp_path, base + 1)

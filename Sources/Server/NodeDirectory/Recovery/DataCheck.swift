@@ -72,17 +72,35 @@ extension DataDirectory {
         let saved = files.shards.map(\.appliedIndex).min() ?? .zero
         var levelInLog = FeatureLevel.v1
         let last = try failing(as: logError) { () throws(WALError) in
-            var log = try LogReader(
-                disk: PosixDisk(for: .reading), directory: logDirectory, identity: identity.node)
-            // A startup drops damaged files whose entries the shards have.
-            if let damage = log.damage, log.last.index >= saved { throw damage }
+            var log = try logAtStartup(of: identity.node, saved: saved)
             try log.forEachEntry(in: saved..<LogIndex(.max)) { entry in
                 guard entry.kind == .commands else { return }
                 levelInLog = CommandBatch.head(of: entry.data)?.level ?? levelInLog
             }
-            return log.damage == nil ? log.last.index : nil
+            try log.requireReaching(files.shards.map(\.appliedIndex).max() ?? .zero)
+            return log.last.index
         }
         try checkLevel(levelInLog)
         if last == identity.bootstrapIndex { try checkBootstrap(identity) }
+    }
+
+    /// A startup drops the files up to a damaged one, if the shards have all their entries.
+    private func logAtStartup(of node: NodeIdentity, saved: LogIndex) throws(WALError)
+        -> LogReader<PosixDisk>
+    {
+        func read(after old: SegmentNumber?) throws(WALError) -> LogReader<PosixDisk> {
+            let log = try LogReader(
+                disk: PosixDisk(for: .reading), directory: logDirectory, identity: node, after: old)
+            if let damage = log.damage { throw damage }
+            return log
+        }
+        do {
+            return try read(after: nil)
+        } catch {
+            guard let damaged = error.segment, let rest = try? read(after: damaged),
+                rest.base.index <= saved
+            else { throw error }
+            return rest
+        }
     }
 }
