@@ -206,6 +206,11 @@ private func expect(
         expect(try client.refusal("GET", "/events?listed=any&name=x"), 400, blames: "name")
     }
 
+    @Test func blankSearchForOrdersIsRefused() throws {
+        var client = Client()
+        expect(try client.refusal("GET", "/orders/search?q=%20"), 400, blames: "q")
+    }
+
     @Test func writeForAGroupThatDoesNotExistIsRefused() throws {
         var client = Client()
         let erasure = sampleTarget(of: .erasePersonalData)

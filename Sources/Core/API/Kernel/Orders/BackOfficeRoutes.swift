@@ -20,6 +20,7 @@ extension RouteGroup {
                 guard let text = try query.text("q"), 1...lookupBytesMax ~= text.utf8.count else {
                     throw .invalid("q", "must have 1 to \(lookupBytesMax) bytes")
                 }
+                guard !text.allSatisfy(\.isWhitespace) else { throw .invalid("q", "is blank") }
                 let lookup = OrderLookup(
                     text, after: try query.cursor(OrderCursor.position),
                     limit: try query.limit(QueryParameters.pageSizes) ?? 100)
