@@ -239,9 +239,12 @@ class ChangeFields(Annotations, total=False):
 class OrderFields(Annotations, total=False):
     """A change to an order. Each field that you send replaces the old value as a whole."""
 
-    # Hands the order to this user, and removes its `holder` unless you send a new one. Only for
-    # organizers.
+    # Files the order under this user, and removes its `holder` unless you send a new one. Another
+    # user than the present one needs `keep_tickets`. Only for organizers.
     user_id: str
+    # True accepts that the former user's link and tickets go on working, such as when you merge two
+    # accounts of one person.
+    keep_tickets: bool
 
 
 class ReissueFields(TypedDict, total=False):
@@ -251,6 +254,15 @@ class ReissueFields(TypedDict, total=False):
     user_id: str
     # The person whom the new tickets are for.
     holder: Holder | None
+
+
+class PaidRefund(TypedDict):
+    """How a refund was paid before you recorded it."""
+
+    # Your word for how you paid. Without it, the payment's method applies.
+    method: NotRequired[str]
+    # Your id for the payout, such as the provider's id of the refund.
+    reference: str
 
 
 class PaymentFields(Annotations, total=False):
@@ -273,7 +285,8 @@ class PaymentFields(Annotations, total=False):
     #   `ends_at`, or else until six hours after its start.
     paying: dict[str, Any]
     # The amount that the buyer was shown, in minor units. If the hold costs something else, nothing
-    # is charged, and you get `amount_changed` with the present `amount`.
+    # is charged, and you get `amount_changed` with the present `amount`. It is required with
+    # `payment_token` if the hold costs more than when it was made.
     expected_amount: int | None
 
 
@@ -335,6 +348,8 @@ class OpenRefund(TypedDict):
     user_id: NotRequired[str]
     # That person's name and address, if the order had them.
     holder: NotRequired[Holder]
+    # The user who made the payment, and to whom a provider returns it. Absent if that is `user_id`.
+    paid_by: NotRequired[str]
 
 
 class Order(Seats):
@@ -439,7 +454,7 @@ class Event(TypedDict):
     venue_id: str
     # The venue's IANA time zone, such as `Europe/Berlin`. None if the venue has none.
     time_zone: str | None
-    # When the show begins. This doesn't end the sale.
+    # When the show begins. Latecomers can still buy.
     starts_at: str
     # When the sale begins. None if the event was on sale at once.
     on_sale_at: str | None
@@ -452,7 +467,7 @@ class Event(TypedDict):
     hold_ttl_seconds: dict[str, int]
     # The most seats that a user may hold or have booked. None if there is no limit.
     max_seats_per_user: int | None
-    # When the sale to the public ends. None if no end is set.
+    # When the sale to the public ends. None if it ends with the show.
     off_sale_at: str | None
     # Only `on_sale` allows new holds, and only within the sale's times. While the sale is `paused`
     # or `ended`, existing holds can be paid. The orders of a `cancelled` event are refunded.
@@ -481,6 +496,9 @@ class Event(TypedDict):
     group: int
     # Up to 32 names for prices. No two have the same price or the same name.
     price_categories: NotRequired[list[PriceCategory]]
+    # How far the venue's clocks were to be ahead of UTC when `starts_at` was set. Show the start
+    # with it, because a zone's rules can change. Absent if that isn't known.
+    utc_offset_seconds: NotRequired[int]
 
 
 class SeatRow(TypedDict):
@@ -1062,9 +1080,9 @@ class Client:
         return cast(Order, self.call("POST", _path("orders", order_id, "cancel"), body).json)
 
     def refund(self, order_id: str, *, key: str, amount: int,
-               payment_id: str | None = None) -> Order:
+               payment_id: str | None = None, paid: PaidRefund | None = None) -> Order:
         """Gives money back without cancelling a seat. By default, the newest payment refunds."""
-        body = {"amount": amount, **_given(payment_id=payment_id)}
+        body = {"amount": amount, **_given(payment_id=payment_id, paid=paid)}
         path = _path("orders", order_id, "refunds")
         return cast(Order, self.call("POST", path, body, key=key).json)
 

@@ -196,10 +196,15 @@ export interface ChangeFields extends Annotations {
 /** A change to an order. Each field that you send replaces the old value as a whole. */
 export interface OrderFields extends Annotations {
   /**
-   * Hands the order to this user, and removes its `holder` unless you send a new one. Only for
-   * organizers.
+   * Files the order under this user, and removes its `holder` unless you send a new one. Another
+   * user than the present one needs `keep_tickets`. Only for organizers.
    */
   user_id?: string;
+  /**
+   * True accepts that the former user's link and tickets go on working, such as when you merge two
+   * accounts of one person.
+   */
+  keep_tickets?: boolean;
 }
 
 /** The recipient of the new tickets. */
@@ -209,6 +214,14 @@ export type ReissueFields = {
   /** The person whom the new tickets are for. */
   holder?: Holder | null;
 };
+
+/** How a refund was paid before you recorded it. */
+export interface PaidRefund {
+  /** Your word for how you paid. Without it, the payment's method applies. */
+  method?: string;
+  /** Your id for the payout, such as the provider's id of the refund. */
+  reference: string;
+}
 
 /** How a hold is paid: with at most one of `payment_token`, `paid` and `paying`. */
 export interface PaymentFields extends Annotations {
@@ -242,7 +255,8 @@ export interface PaymentFields extends Annotations {
   };
   /**
    * The amount that the buyer was shown, in minor units. If the hold costs something else, nothing
-   * is charged, and you get `amount_changed` with the present `amount`.
+   * is charged, and you get `amount_changed` with the present `amount`. It is required with
+   * `payment_token` if the hold costs more than when it was made.
    */
   expected_amount?: number | undefined;
 }
@@ -307,6 +321,10 @@ export interface OpenRefund {
   user_id?: string;
   /** That person's name and address, if the order had them. */
   holder?: Holder;
+  /**
+   * The user who made the payment, and to whom a provider returns it. Absent if that is `user_id`.
+   */
+  paid_by?: string;
 }
 
 /** An order, with the next step if its payment is still under way. */
@@ -413,7 +431,7 @@ export interface Event {
   venue_id: string;
   /** The venue's IANA time zone, such as `Europe/Berlin`. Null if the venue has none. */
   time_zone: string | null;
-  /** When the show begins. This doesn't end the sale. */
+  /** When the show begins. Latecomers can still buy. */
   starts_at: string;
   /** When the sale begins. Null if the event was on sale at once. */
   on_sale_at: string | null;
@@ -428,7 +446,7 @@ export interface Event {
   hold_ttl_seconds: Record<string, number>;
   /** The most seats that a user may hold or have booked. Null if there is no limit. */
   max_seats_per_user: number | null;
-  /** When the sale to the public ends. Null if no end is set. */
+  /** When the sale to the public ends. Null if it ends with the show. */
   off_sale_at: string | null;
   /**
    * Only `on_sale` allows new holds, and only within the sale's times. While the sale is `paused`
@@ -459,6 +477,11 @@ export interface Event {
   group: number;
   /** Up to 32 names for prices. No two have the same price or the same name. */
   price_categories?: PriceCategory[];
+  /**
+   * How far the venue's clocks were to be ahead of UTC when `starts_at` was set. Show the start
+   * with it, because a zone's rules can change. Absent if that isn't known.
+   */
+  utc_offset_seconds?: number;
 }
 
 /** A row of seats. */
@@ -1151,7 +1174,7 @@ export class Client {
 
   /** Gives money back without cancelling a seat. By default, the newest payment refunds. */
   refund(
-    orderId: string, key: string, body: { amount: number; payment_id?: string },
+    orderId: string, key: string, body: { amount: number; payment_id?: string; paid?: PaidRefund },
   ): Promise<Order> {
     return this.#json("POST", pathOf("orders", orderId, "refunds"), { body, key });
   }

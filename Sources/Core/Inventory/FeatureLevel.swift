@@ -187,6 +187,25 @@ extension FeatureLevel {
     var addsReferences: Bool { self >= .v15 }
     /// Whether a dispute about cash is refused, and an event's log says who reported a dispute.
     var guardsDisputes: Bool { self >= .v15 }
+    /// Whether the public sale ends with the show, unless the event has an `offSaleAt`.
+    var endsSalesWithShows: Bool { self >= .v16 }
+    /// Whether a change of the start must also say when a sale with an `offSaleAt` ends.
+    var movesSaleEnds: Bool { self >= .v16 }
+    /// Whether a seller's money after the show buys nothing even within its lock, and a timed lock
+    /// that has ended takes no such money.
+    var refusesMoneyAfterShows: Bool { self >= .v16 }
+    /// Whether a new reference for a payment is a second charge without `refundsIfUnused`, too.
+    var recordsAllCharges: Bool { self >= .v16 }
+    /// Whether a hold remembers its first amount, and a higher one must be expected.
+    var guardsPriceRises: Bool { self >= .v16 }
+    /// Whether an exchange passes a used ticket's check-ins on to the seat that replaces it.
+    var exchangesCheckIns: Bool { self >= .v16 }
+    /// Whether an allotment without a code and an opening time is for sellers only.
+    var guardsHouseSeats: Bool { self >= .v16 }
+    /// Whether an order only gets another user with its old tickets if the request says so.
+    package var guardsHandovers: Bool { self >= .v16 }
+    /// Whether an event remembers the offset from UTC with which its start was meant.
+    package var keepsLocalStarts: Bool { self >= .v16 }
     /// Whether an event can have certificates.
     package var hasCertificates: Bool { self >= .v9 }
     /// Whether an entry may name the calls that asked for its commands.

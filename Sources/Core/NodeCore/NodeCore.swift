@@ -28,6 +28,9 @@ import Wire
 package struct NodeCore: Sendable {
     /// The host's settings, which don't change while the node runs.
     package let configuration: NodeCoreConfiguration
+    /// How far a time zone is ahead of UTC at some time, if the host knows. Only a leader asks, and
+    /// puts the answer into a command, so the nodes needn't agree.
+    package var zoneOffsetSeconds: @Sendable (String, WallTime) -> Int64? = { _, _ in nil }
     package internal(set) var raft: Raft
     package internal(set) var inventory: Inventory
     /// The last entry whose commands are in `inventory`.

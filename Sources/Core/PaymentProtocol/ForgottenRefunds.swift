@@ -1,4 +1,5 @@
 package import HTTPProtocol
+import Primitives
 
 // Prevents a second refund of the same money after a cluster was restored from a backup.
 //
@@ -39,14 +40,31 @@ package enum RefundStep: Hashable, Sendable {
     /// Create a refund of `amount`. `part` is the number of refunds that the provider already has
     /// under the same id. Each part needs its own idempotency key.
     case make(amount: Int64, part: Int)
+    /// Refuse for now. A person has refunded money at the provider that the node doesn't know of,
+    /// and only they can say whether it was this refund's.
+    case review
+
+    /// The reason that the node is given for `review`.
+    package static let reviewReason =
+        "the payment has a refund at the provider that Holdfast has neither made nor recorded"
 }
 
 extension RefundTerms {
     /// Decides whether money still has to be refunded, and how much.
     /// - Parameter found: the payment's refunds at the provider. Those that a person made on the
-    ///   provider's website have an empty id. They don't count, because they may be a gift on top
-    ///   of what is owed.
+    ///   provider's website have an empty id.
     package func step(after found: [ProviderRefund]) -> RefundStep {
+        let step = step(afterOwn: found)
+        var foreign = found.filter { $0.id.isEmpty && $0.status != .failed }
+        // A planted bug, which only the simulator can switch on.
+        plant(.foreignRefundIgnored) { foreign = [] }
+        guard case .make = step, foreign.reduce(Int128(0), { $0 + Int128($1.amount) }) > paidOut
+        else { return step }
+        return .review
+    }
+
+    /// The step if only Holdfast's own refunds count.
+    private func step(afterOwn found: [ProviderRefund]) -> RefundStep {
         let sameID = found.filter { $0.id == id }
         // Without `settled`, the cluster was never restored, so the refund's id is enough to
         // recognize it.

@@ -162,6 +162,8 @@ package struct RefundTerms: Hashable, Sendable {
     /// The payment's other paid refunds. Nil unless the node's cluster was restored from a backup.
     /// See `ForgottenRefunds.swift`.
     package var settled: [SettledRefund]?
+    /// How much of the payment persons have refunded without the node, as far as it knows.
+    package var paidOut: Int64 = 0
     package init(
         id: String, paymentReference: String, amount: Int64, currency: String = "",
         settled: [SettledRefund]? = nil
@@ -236,6 +238,7 @@ extension PaymentRequest {
                 body.field("payment_id", terms.paymentReference)
                 body.field("amount", terms.amount)
                 body.field("currency", terms.currency)
+                if terms.paidOut > 0 { body.field("paid_out", terms.paidOut) }
                 guard let settled = terms.settled else { return }
                 body.array("settled_refunds") { list in
                     for refund in settled {
@@ -320,13 +323,13 @@ extension PaymentRequest {
         case (false, 2) where path.segment(1, is: "refunds"):
             try head.require(.post)
             let body = try BodyFields(body)
-            self = .refund(
-                RefundTerms(
-                    id: try body.text("refund_id", bytes: 1...128),
-                    paymentReference: try body.text("payment_id", bytes: 1...128),
-                    amount: try body.amount(),
-                    currency: try body.optionalText("currency") ?? "",
-                    settled: try body.settledRefunds()))
+            var terms = RefundTerms(
+                id: try body.text("refund_id", bytes: 1...128),
+                paymentReference: try body.text("payment_id", bytes: 1...128),
+                amount: try body.amount(), currency: try body.optionalText("currency") ?? "",
+                settled: try body.settledRefunds())
+            terms.paidOut = try body.amount("paid_out", default: 0)
+            self = .refund(terms)
         case (false, _):
             return nil
         }
@@ -364,10 +367,14 @@ extension PaymentRequest {
             return WallTime(seconds * 1_000)
         }
 
-        func amount() throws(ProviderProblem) -> Int64 {
-            guard let amount = value["amount"]?.integer, 0...amountMax ~= amount else {
+        func amount(_ name: String = "amount", default fallback: Int64? = nil)
+            throws(ProviderProblem) -> Int64
+        {
+            guard let amount = value[name] == nil ? fallback : value[name]?.integer,
+                0...amountMax ~= amount
+            else {
                 throw ProviderProblem(
-                    .badRequest, "amount must be an integer from 0 to \(amountMax)")
+                    .badRequest, "\(name) must be an integer from 0 to \(amountMax)")
             }
             return amount
         }

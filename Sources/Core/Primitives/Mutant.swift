@@ -63,6 +63,10 @@
     case minuteRunsAlone = "minute-runs-alone"
     /// A node in doubt that comes late waits a whole minute of its own.
     case waitNotShared = "wait-not-shared"
+    /// A node in doubt stops waiting after a minute, although nobody has accepted a loss.
+    case waitEndsUnasked = "wait-ends-unasked"
+    /// A node in doubt keeps waiting after an operator has accepted the loss.
+    case acceptanceIgnored = "acceptance-ignored"
     /// A node in doubt stays in the term in which it has lost entries.
     case doubtKeepsTerm = "doubt-keeps-term"
     /// A node ends its doubt as soon as it follows a leader.
@@ -116,6 +120,10 @@
     case lapsedHoldPaid = "lapsed-hold-paid"
     /// A buyer is charged the hold's present price, although they were shown another one.
     case expectedAmountIgnored = "expected-amount-ignored"
+    /// A buyer who names no amount is charged more than their hold cost at first.
+    case risenAmountCharged = "risen-amount-charged"
+    /// A pay-later order that has become dearer counts as paid, although its till names no amount.
+    case risenAmountCollected = "risen-amount-collected"
     /// A free hold gets a price just before its commit, and the former provider is asked for it.
     case ownPaymentDriven = "own-payment-driven"
     /// One idempotency key pays for several holds.
@@ -138,6 +146,10 @@
     case turnOutlivedByBasket = "turn-outlived-by-basket"
     /// Seats are sold although the organizer has paused or ended the event.
     case closedEventSold = "closed-event-sold"
+    /// The public can hold seats of a show that is over.
+    case saleOutlastsShow = "sale-outlasts-show"
+    /// A show is postponed, and its sale still ends before the former date.
+    case saleEndLeftBehind = "sale-end-left-behind"
     /// Orders of a cancelled event are not cancelled.
     case cancelledEventKept = "cancelled-event-kept"
     /// A hold that loses seats gets the current price instead of its own.
@@ -155,6 +167,8 @@
     case takenSeatChosen = "taken-seat-chosen"
     /// Any code opens an allotment.
     case codeNotCompared = "code-not-compared"
+    /// Any buyer can hold the seats of an allotment without a code.
+    case houseSeatsOpen = "house-seats-open"
     /// The same seats are exchanged twice.
     case exchangedTwice = "exchanged-twice"
     /// After an exchange for cheaper seats, the difference is not refunded.
@@ -225,6 +239,16 @@
     case otherMethodCounted = "other-method-counted"
     /// Money that arrives after its lock books the seats of a show that is over.
     case pastShowSold = "past-show-sold"
+    /// Money that arrives after its show, but within its lock, books the seats.
+    case lockOutlastsShow = "lock-outlasts-show"
+    /// A report without `refund_if_unused` books the seats after its timed lock and its show.
+    case lateReportBooked = "late-report-booked"
+    /// A second charge without `refund_if_unused` counts as a repeated report.
+    case plainChargeDropped = "plain-charge-dropped"
+    /// A refund that is recorded as paid becomes due.
+    case paidRefundOwed = "paid-refund-owed"
+    /// The provider is asked for a refund, although a person may have made it there.
+    case foreignRefundIgnored = "foreign-refund-ignored"
     /// A charge counts as a repetition of staff's report without a reference, even that of cash.
     case chargeAfterStaffDropped = "charge-after-staff-dropped"
     /// A charge is taken for the money that staff have reported with another method.
@@ -281,6 +305,8 @@
     case revokedKeyWorks = "revoked-key-works"
     /// A ticket admits a second guest while the first is inside.
     case admittedTwice = "admitted-twice"
+    /// A used ticket is exchanged for one that admits another guest.
+    case usedTicketRenewed = "used-ticket-renewed"
     /// A user who wishes again gets a second wish.
     case secondWishTaken = "second-wish-taken"
     /// The public takes seats that a wish has waited for.

@@ -85,7 +85,9 @@ package struct Raft: Sendable {
         memberships = MembershipHistory(
             restored.membership.map { IndexedMembership(index: restored.committed, membership: $0) }
                 ?? IndexedMembership(index: .zero, membership: configuration.bootstrap))
-        doubt = restored.marks.doubtTerm.map(LogDoubt.init)
+        doubt = restored.marks.doubtTerm.map {
+            LogDoubt(term: $0, hasAllMemberChanges: restored.hasAllMemberChanges)
+        }
         forcedElections = restored.marks.forcedElections
         writeTracker = WriteTracker(durableIndex: restored.last.index)
         for entry in restored.tail where entry.index > memberships.newest.index {

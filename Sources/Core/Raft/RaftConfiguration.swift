@@ -26,7 +26,7 @@ package struct RaftConfiguration: Equatable, Sendable {
     package var disconnectTicks = 12
     /// How long a node that may have lost its last entries waits for silent members. With `max`,
     /// it never stops waiting.
-    package var doubtTicks = 6_000
+    package var doubtTicks = Int.max
     /// The most bytes of entries in one append, headers included. The first entry is always sent,
     /// whatever its size.
     package var appendBytesMax = 128 * 1_024

@@ -56,7 +56,7 @@ struct RefundPauses {
 
     /// The provider's last answer, if it is too soon to ask again.
     mutating func cachedResult(of refund: RefundTerms, at now: MonotonicTime) -> Finding? {
-        if let pause = pauses[refund.id], now < pause.endsAt { return pause.finding }
+        if let pause = pauses[refund.pauseKey], now < pause.endsAt { return pause.finding }
         guard let low = lowBalances[refund.currency], refund.amount >= low.amount else {
             return nil
         }
@@ -78,7 +78,7 @@ struct RefundPauses {
             // This refund wasn't refused. If it is as large as the refused one, the balance has
             // recovered.
             if let low, refund.amount >= low.amount { lowBalances[refund.currency] = nil }
-            pauses[refund.id] = nil
+            pauses[refund.pauseKey] = nil
             return
         }
         // 402 means that the balance is too low. 422 means that only this refund was refused.
@@ -98,7 +98,7 @@ struct RefundPauses {
 
     private mutating func pause(_ refund: RefundTerms, _ finding: Finding, at now: MonotonicTime) {
         if pauses.count >= Self.countMax { pauses = [:] }
-        pauses[refund.id] = Self.next(pauses[refund.id], finding, at: now)
+        pauses[refund.pauseKey] = Self.next(pauses[refund.pauseKey], finding, at: now)
     }
 
     /// The pause that follows `last`, which is twice as long, up to `spanMax`.
@@ -127,4 +127,9 @@ struct ReceiptAddresses {
     subscript(token: String) -> String? { addresses[token] }
 
     mutating func remove(_ token: String) { addresses[token] = nil }
+}
+
+extension RefundTerms {
+    /// A refusal may no longer hold once a person's refund is recorded, so that ends its pause.
+    fileprivate var pauseKey: String { "\(id) \(paidOut)" }
 }

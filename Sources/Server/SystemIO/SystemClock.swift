@@ -1,7 +1,7 @@
 import Glibc
 package import Primitives
 
-// Time on this machine: its clocks, local time in a zone, and the pacing of transfers.
+// Time on this machine: its clocks, and the pacing of transfers.
 
 /// The machine's two clocks. Each reading is a vDSO call of about 25 ns.
 package enum SystemClock {
@@ -44,24 +44,6 @@ func nanoseconds(of clock: Int32) -> UInt64 {
     let result = clock_gettime(clock, &time)
     invariant(result == 0, "clock \(clock) is not readable: errno \(errno)")
     return UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec)
-}
-
-/// The local time in a time zone, such as `2027-01-15 19:00 EST`. Nil if the machine's time zone
-/// database lacks the zone, because glibc would silently use UTC instead.
-///
-/// glibc converts times only for the zone in `TZ`, so this function changes the environment. Call
-/// it only from the command line, and never while another thread may read the environment.
-package func localTime(_ time: WallTime, in zone: String) -> String? {
-    let file = "/usr/share/zoneinfo/\(zone)"
-    guard !zone.isEmpty, !zone.contains("."), access(file, R_OK) == 0 else { return nil }
-    setenv("TZ", ":\(file)", 1)
-    tzset()
-    var seconds = time_t(time.rawValue / 1_000)
-    var parts = tm()
-    guard localtime_r(&seconds, &parts) != nil else { return nil }
-    var text = [CChar](repeating: 0, count: 64)
-    let count = strftime(&text, text.count, "%Y-%m-%d %H:%M %Z", &parts)
-    return String(decoding: text[..<count].map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
 }
 
 /// Paces a transfer, so that it doesn't exceed a number of bytes per second.

@@ -94,6 +94,7 @@ enum CommandLineProgram {
         }
         // Only the script `holdfast-install` calls this, so the help doesn't list it.
         if arguments.first == "install-site" { return InstallCommand.run(arguments.dropFirst()) }
+        if arguments.first == "serve" || arguments.first == "dev" { LocalTime.prepareForThreads() }
         return tree.run(arguments)
     }
 }

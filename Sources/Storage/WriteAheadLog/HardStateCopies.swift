@@ -11,13 +11,18 @@
 // That is why each copy also has the terms of the log's entries, and is written after a truncation.
 //
 // A log whose newest segment was deleted looks complete. So each copy also names that segment, and
-// is written before anything in a new segment is reported as durable. All these changes are rare,
-// so a sale pays nothing for the copies.
+// is written before anything in a new segment is reported as durable.
+//
+// A node in doubt needn't wait for learners unless it has lost a change of the members. So each
+// copy also says where the last one was. All these changes are rare, so a sale pays nothing for the
+// copies.
 //
 // Each file, little-endian:
 //
 //     term u64 | vote u16 | last index u64 | count u8 | count × (term u64 | first index u64) |
-//     zeros | newest segment u64, or 0 from 0.7.0 | checksum u32
+//     zeros | members' term u64 | members' index u64 | newest segment u64 | checksum u32
+//
+// Version 0.7.0 writes zeros for the three fields before the checksum.
 
 import Primitives
 import Raft
@@ -35,10 +40,12 @@ struct HardStateCopy {
     /// The first entry of each term.
     private var firsts: [LogPosition]
     private var newestSegment: SegmentNumber
+    /// See `HardStateCopies.membersSettledAt`.
+    private(set) var membersSettledAt: LogPosition
 
-    /// Rises with each change of the term, the vote or the segment.
-    fileprivate var rank: (Term, Int, SegmentNumber) {
-        (hardState.term, hardState.vote == nil ? 0 : 1, newestSegment)
+    /// Rises with each change of the term, the vote, the segment or the members.
+    fileprivate var rank: (Term, Int, SegmentNumber, LogPosition) {
+        (hardState.term, hardState.vote == nil ? 0 : 1, newestSegment, membersSettledAt)
     }
 
     /// Throws if the log once had a later segment than this one.
@@ -58,7 +65,8 @@ struct HardStateCopy {
     }
 
     fileprivate static func encode(
-        _ log: LogMetadata, in segment: SegmentNumber, of identity: NodeIdentity
+        _ log: LogMetadata, in segment: SegmentNumber, _ membersSettledAt: LogPosition,
+        of identity: NodeIdentity
     ) -> [UInt8] {
         var writer = ByteWriter(capacity: bytes)
         LogRecord.encodeBody(of: log.hardState, into: &writer)
@@ -69,7 +77,9 @@ struct HardStateCopy {
             writer.u64(run.term.rawValue)
             writer.u64(run.first.rawValue)
         }
-        writer.raw([UInt8](repeating: 0, count: bytes - 12 - writer.count))
+        writer.raw([UInt8](repeating: 0, count: bytes - 28 - writer.count))
+        writer.u64(membersSettledAt.term.rawValue)
+        writer.u64(membersSettledAt.index.rawValue)
         writer.u64(segment.rawValue)
         writer.u32(checksum(of: writer.bytes[...], identity))
         return writer.bytes
@@ -91,10 +101,11 @@ struct HardStateCopy {
         var reader = ByteReader(bytes)
         guard let term = Term(encoded: try reader.u64()) else { return nil }
         let state = HardState(term: term, vote: NodeID(encoded: try reader.u16()))
-        var end = ByteReader(bytes, range: Self.bytes - 12..<Self.bytes)
+        var end = ByteReader(bytes, range: Self.bytes - 28..<Self.bytes)
+        let members = try LogPosition(term: Term(end.u64()), index: LogIndex(end.u64()))
         var copy = HardStateCopy(
             hardState: state, last: LogIndex(try reader.u64()), firsts: [],
-            newestSegment: SegmentNumber(try end.u64()))
+            newestSegment: SegmentNumber(try end.u64()), membersSettledAt: members)
         for _ in 0..<(try reader.u8()) {
             copy.firsts.append(
                 try LogPosition(term: Term(reader.u64()), index: LogIndex(reader.u64())))
@@ -120,6 +131,9 @@ struct HardStateCopies {
     static let fileNames = names + [sealName]
 
     private var files: [FileHandle] = []
+    /// A log that ends here or later has every change of the members that was synced. The term is
+    /// the node's when it got the last one, so this rises even after a truncation. Zero if unknown.
+    var membersSettledAt = LogPosition.zero
 
     /// The newer of the copies that can be read.
     static func newest(
@@ -162,6 +176,7 @@ struct HardStateCopies {
             }
         }
         var opened = HardStateCopies()
+        opened.membersSettledAt = membersSettledAt
         defer { opened.close(on: &disk) }
         for name in Self.names { opened.files.append(try open(name)) }
         try opened.store(log, in: segment, of: identity, on: &disk)
@@ -179,7 +194,7 @@ struct HardStateCopies {
         _ log: LogMetadata, in segment: SegmentNumber, of identity: NodeIdentity,
         on disk: inout some Disk
     ) throws(WALError) {
-        let bytes = HardStateCopy.encode(log, in: segment, of: identity)
+        let bytes = HardStateCopy.encode(log, in: segment, membersSettledAt, of: identity)
         for file in files { try Self.write(bytes, to: file, on: &disk) }
     }
 

@@ -94,6 +94,11 @@ extension WriteAheadLog {
                 fileEnd: fileEnd)
             defer { recovery.disk = log.disk }
             var restored = try log.restored(committed: committed)
+            var settledAt = copy?.isCurrent == true ? copy?.membersSettledAt ?? .zero : .zero
+            // A log that has lost nothing has all changes of the members.
+            if marks.doubtTerm == nil, settledAt == .zero { settledAt = log.metadata.last }
+            log.copies.membersSettledAt = settledAt
+            restored.hasAllMemberChanges = settledAt != .zero && settledAt <= log.metadata.last
             try log.openCopies(adopting: scan.metadata.newerHardState(in: copy))
             restored.hardState = log.metadata.hardState
             restored.marks = marks

@@ -55,7 +55,7 @@ package struct WriteAheadLog<D: Disk> {
     /// and unrelated to mark records. They are stored once the buffered records are synced.
     private var pendingDoubtMarks: DoubtMarks?
     var copies = HardStateCopies()
-    /// Whether the log has a term, a vote, a truncation or a segment that the copies lack.
+    /// Whether the log has a term, a vote, a truncation, a segment or members that the copies lack.
     var areCopiesBehind = false
     private var failure: DiskError?
 
@@ -262,6 +262,11 @@ package struct WriteAheadLog<D: Disk> {
             LogRecord.encodeBody(of: entry, into: &$0)
         }
         metadata.terms.append(entry.position)
+        if entry.kind == .configuration {
+            let position = LogPosition(term: metadata.hardState.term, index: entry.index)
+            copies.membersSettledAt = max(copies.membersSettledAt, position)
+            areCopiesBehind = true
+        }
         let current = segments.count - 1
         segments[current].append(
             entry.index,

@@ -7,7 +7,7 @@ package enum EventCommand {
     private static let id = Parameter.positional("ID")
     private static let name = Parameter.option("--name NAME", "the name that buyers see")
     private static let starts = Parameter.option(
-        "--starts TIME", "start of the event, such as 2027-01-16T19:30+01:00.",
+        "--starts TIME", "start of the event, such as 2099-01-16T19:30+01:00.",
         "If the venue has a time zone, times need no offset")
     private static let price = Parameter.option(
         "--price SECTION=AMOUNT",
@@ -64,7 +64,7 @@ package enum EventCommand {
                 ] + settings,
                 examples: [
                     "holdfast event add --venue ven_… --name 'Winter Concert' --starts "
-                        + "2027-01-16T19:30+01:00 --currency EUR --price Stalls=45.00"
+                        + "2099-01-16T19:30+01:00 --currency EUR --price Stalls=45.00"
                 ], action: EventEdit.add),
             .client(
                 "show", "show what buyers see, and how many seats are sold", parameters: [id],

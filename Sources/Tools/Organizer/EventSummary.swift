@@ -17,9 +17,12 @@ struct EventSummary {
         lines.append(("status", event.status?.description ?? ""))
         if let time = event.cancelAt { lines.append(("cancel at", local(time))) }
         lines.append(("starts", local(event.startsAt)))
+        if let zone = event.timeZone, let move = LocalStart(of: event, becoming: zone) {
+            lines.append(("sold for", move.meant.text))
+        }
         if let time = event.endsAt { lines.append(("ends", local(time))) }
         lines.append(("on sale", event.onSaleAt.map(local) ?? "immediately"))
-        lines.append(("off sale", event.offSaleAt.map(local) ?? "no end"))
+        lines.append(("off sale", event.offSaleAt.map(local) ?? "with the show's end"))
         func add(_ prices: [EventOverview.Price]) {
             for price in prices {
                 let amount = price.amount.map(event.currency.text) ?? ""
@@ -49,9 +52,10 @@ struct EventSummary {
     }
 
     static func withLocalTime(_ time: RecordedTime, in zone: String?) -> String {
-        guard let zone, let wallTime = time.wallTime, let local = localTime(wallTime, in: zone)
+        guard let zone, let wallTime = time.wallTime,
+            let local = LocalTime.all([wallTime], in: zone)?[0]
         else { return time.description }
-        return "\(time)  (\(local))"
+        return "\(time)  (\(local.text))"
     }
 }
 

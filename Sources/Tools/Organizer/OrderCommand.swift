@@ -1,5 +1,6 @@
 package import CommandSupport
 import HTTPProtocol
+import Inventory
 import SystemIO
 
 /// `holdfast order …`: manages orders.
@@ -57,29 +58,13 @@ package enum OrderCommand {
                     "holdfast order cancel ord_… --refund 40.00",
                 ], action: cancel),
             .client(
-                "give", "transfer the order to another user",
+                "give", "give the seats to another user, in an order with a new link and codes",
                 parameters: [.orderID, .positional("USER")],
-                examples: ["holdfast order give ord_… u-17"]
-            ) { arguments in
-                let body = jsonBody { $0.field("user_id", arguments.positionals[1]) }
-                let client = try OrganizerClient(arguments)
-                let order = try client.pathOfOrder(arguments.positionals[0])
-                client.printOrder(try client.sendWrite(.patch, order, body), arguments)
-            },
+                examples: ["holdfast order give ord_… u-17"], action: reissue),
             .client(
                 "reissue", "replace the order with one that has a new link and new ticket codes",
                 parameters: [.orderID, .positional("[USER]")],
-                examples: ["holdfast order reissue ord_…"]
-            ) { arguments in
-                let body = jsonBody { object in
-                    if let user = arguments.positionals.dropFirst().first {
-                        object.field("user_id", user)
-                    }
-                }
-                let client = try OrganizerClient(arguments)
-                let order = try client.pathOfOrder(arguments.positionals[0])
-                client.printOrder(try client.create(order + "/reissue", body, key: nil), arguments)
-            },
+                examples: ["holdfast order reissue ord_…"], action: reissue),
             .client(
                 "refund", "give money back, such as 5.00, without cancelling a seat",
                 parameters: [
@@ -88,8 +73,15 @@ package enum OrderCommand {
                     .option(
                         "--key WORD", "the same command pays only once. To pay again, add a word"),
                     .option("--payment ID", "take the money only from this payment"),
+                    .option(
+                        "--paid REFERENCE",
+                        "pay nothing, and record a refund that was made in the provider's dashboard"
+                    ), .yes,
                 ],
-                examples: ["holdfast order refund ord_… 5.00"], action: refund),
+                examples: [
+                    "holdfast order refund ord_… 5.00",
+                    "holdfast order refund ord_… 5.00 --paid re_3Nq8…",
+                ], action: refund),
             .client(
                 "erase", "erase the user's names, email addresses and metadata, in all groups",
                 parameters: [.positional("USER"), .yes],
@@ -121,6 +113,14 @@ package enum OrderCommand {
         writeToStandardOutput(textTable(head, sparse: rows))
     }
 
+    private static func reissue(_ arguments: ParsedArguments) throws {
+        let user = arguments.positionals.dropFirst().first
+        let body = jsonBody { if let user { $0.field("user_id", user) } }
+        let client = try OrganizerClient(arguments)
+        let order = try client.pathOfOrder(arguments.positionals[0])
+        client.printOrder(try client.create(order + "/reissue", body, key: nil), arguments)
+    }
+
     private static func eraseUser(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let user = arguments.positionals[0]
@@ -148,17 +148,19 @@ package enum OrderCommand {
         let client = try OrganizerClient(arguments)
         let order = try client.pathOfOrder(arguments.positionals[0])
         let seats = arguments.positionals.dropFirst()
-        let needsConfirmation = seats.isEmpty && !arguments.has("--yes")
-        let refundText = arguments.value("--refund")
-        let needsOrder = needsConfirmation || refundText != nil
-        let found = OrderOverview(needsOrder ? try client.read(order).document : nil)
-        let currency = found.currency
-        let refund = try refundText.map { try currency.minorUnits(of: $0) }
-        if needsConfirmation {
+        let document = try client.read(order + "?expand=history").document
+        let found = OrderOverview(document)
+        let refund = try arguments.value("--refund").map { try found.currency.minorUnits(of: $0) }
+        let used = (document?.list("admitted_seat_ids") ?? []).compactMap(\.text)
+            .filter { seats.isEmpty || seats.contains($0) }
+        for seat in used { warn("the ticket for \(seat) has let a guest in") }
+        if seats.isEmpty || !used.isEmpty {
             let amount = found.money(refund ?? found.refundable)
             let less = found.hasLostDispute ? ", less what their bank has taken back" : ""
             try confirm(
-                "Cancel the order of \(found.user ?? "") and refund \(amount)\(less)?", arguments)
+                seats.isEmpty
+                    ? "Cancel the order of \(found.user ?? "") and refund \(amount)\(less)?"
+                    : "Cancel these seats all the same?", arguments)
         }
         let body = jsonBody { object in
             if let refund { object.field("refund", refund) }
@@ -171,12 +173,21 @@ package enum OrderCommand {
     private static func refund(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let order = try client.pathOfOrder(arguments.positionals[0])
-        let currency = (try client.read(order).document ?? .null).currency
-        let amount = try currency.minorUnits(of: arguments.positionals[1])
+        let found = OrderOverview(try client.read(order).document)
+        let amount = try found.currency.minorUnits(of: arguments.positionals[1])
+        let waiting = found.openRefunds.filter { $0.wait == .review && !$0.isExternal }
+        if arguments.value("--paid") != nil, !waiting.isEmpty {
+            warn(
+                "\(found.money(waiting.sum(\.amount))) wait for a review, and Holdfast will pay "
+                    + "them on top. If the buyer has that money, use `holdfast order payout`")
+            try awaitYes(to: "Was this refund a gift on top?", arguments)
+        }
         let payment = arguments.value("--payment")
         let body = jsonBody { object in
             object.field("amount", amount)
             if let payment { object.field("payment_id", payment) }
+            guard let reference = arguments.value("--paid") else { return }
+            object.field("paid", JSONValue.fields(["reference": .string(reference)]))
         }
         let answer = try client.create(order + "/refunds", body, key: arguments.value("--key"))
         client.printOrder(answer, arguments)

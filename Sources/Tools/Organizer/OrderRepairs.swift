@@ -79,6 +79,16 @@ enum OrderRepairs {
             if let text = arguments.value("--reference") { object.field("reference", text) }
             if arguments.has("--refund-if-unused") { object.field("refund_if_unused", true) }
         }
+        // The nodes take a report without a new reference for a repetition of the first.
+        let reference = arguments.value("--reference")
+        guard
+            !order.isBooked || arguments.has("--refund-if-unused")
+                || order.payments.contains(where: { reference != nil && $0.reference == reference })
+        else {
+            throw CommandError(
+                "\(order.id) is paid already, so nothing was recorded. If you have taken money, "
+                    + "give it back, or record it with --reference and --refund-if-unused")
+        }
         try client.report(body, to: payment(of: order))
     }
 

@@ -48,7 +48,7 @@ struct EventOverview {
     let prices: [Price]
     let priceCategories: [PriceCategory]
     let ticketTypes: [TicketType]
-    let seatsPerUserMax: Int64?
+    let seatsPerUserMax, utcOffsetSeconds: Int64?
     let refunds: (done: Int64, due: Int64)?
 
     init(_ document: JSONValue?) {
@@ -74,6 +74,7 @@ struct EventOverview {
             TicketType(id: $0["id"]?.text, name: $0["name"]?.text, prices: decodePrices(of: $0))
         }
         seatsPerUserMax = event["max_seats_per_user"]?.integer
+        utcOffsetSeconds = event["utc_offset_seconds"]?.integer
         refunds = event["refunds"].map { ($0["done"]?.integer ?? 0, $0["due"]?.integer ?? 0) }
     }
 }

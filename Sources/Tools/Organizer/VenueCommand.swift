@@ -74,9 +74,14 @@ package struct VenueCommand {
                 examples: ["holdfast venue draw ven_… plan.json"], action: draw),
             .client(
                 "edit", "change a venue's name or time zone",
-                description: "--time-zone none removes the time zone.",
+                description: "--time-zone none removes the time zone. If coming shows would start "
+                    + "at another hour in the zone, it offers to move them, so that they keep "
+                    + "theirs. Use the same zone again after its rules have changed.",
                 parameters: [
                     .positional("VENUE"), .option("--name NAME", "the new name"), Self.timeZone,
+                    .option(
+                        "--new-hours", "don't move such shows, because their new hour is right"),
+                    .yes,
                 ],
                 examples: ["holdfast venue edit ven_… --time-zone Europe/Vienna"], action: edit),
             .client(
@@ -154,8 +159,17 @@ package struct VenueCommand {
             if let name { change.field("name", name) }
             if let zone { change.field("time_zone", zone == "none" ? nil : zone) }
         }
-        let answer = try OrganizerClient(arguments).sendWrite(
-            .patch, path("/venues", arguments.positionals[0]), body)
+        let (client, id) = (try OrganizerClient(arguments), arguments.positionals[0])
+        let shows = try zone.map { try LocalStart.all(in: id, becoming: $0, client) } ?? []
+        let keepsHours = !arguments.has("--new-hours")
+        for show in shows { warn(show.warning) }
+        if keepsHours, !shows.isEmpty {
+            try awaitYes(
+                to: "Move these shows, so that they keep their hours? Otherwise use --new-hours.",
+                arguments)
+        }
+        let answer = try client.sendWrite(.patch, path("/venues", id), body)
+        for show in shows { try show.settle(keepsHour: keepsHours, client) }
         switch arguments.form {
         case .json: writeToStandardOutput(json: answer.bytes)
         case .text:

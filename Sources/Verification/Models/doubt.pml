@@ -5,10 +5,11 @@
 // acknowledged. A node whose log is torn may have lost such an entry, so it is in doubt, and
 // `doubtAllowsVote` restricts its votes. Spin tries every order of the steps in `Node`, at the end
 // of this file. In each state, it checks three properties from figure 3 of the Raft paper: election
-// safety, log matching and leader completeness.
+// safety, log matching and leader completeness. Only an operator can end a node's wait, and that
+// gives up leader completeness, but neither of the other two.
 //
-// The model leaves out forced elections, changes of members, snapshots, tears that a start doesn't
-// detect, and damage to the stored term or doubt. It says nothing about liveness.
+// The model leaves out changes of members, snapshots, tears that a start doesn't detect, and damage
+// to the stored term or doubt. It says nothing about liveness.
 // It has no timers, pre-votes or leader stickiness, because they only prevent steps that it allows.
 
 // ---- Settings ----
@@ -28,11 +29,15 @@ mtype = {
     formerLeaderIsRecent,         // It has led `doubt.term` or a later term.
     formerLeaderHasSteppedDown,
     formerLeaderHasNotRestarted,
-    doubtEndsAfterCatchingUp      // Hearing a leader isn't enough.
+    doubtEndsAfterCatchingUp,     // Hearing a leader isn't enough.
+    waitEndsOnlyIfAccepted        // No timer ends the wait for silent members.
 }
 
 // Or a search can look for one of these, because a model in which nobody votes would be safe too.
-mtype = { witnessVoteByAllVoters, witnessVoteByFormerLeader, witnessCampaign, witnessEndOfDoubt }
+mtype = {
+    witnessVoteByAllVoters, witnessVoteByFormerLeader, witnessCampaign, witnessEndOfDoubt,
+    witnessAcceptedLoss
+}
 
 #define holds(rule) (sought != rule)
 #define witness(which, condition) assert(!(sought == which && (condition)))
@@ -50,6 +55,7 @@ hidden byte entriesMax;  // In each log, up to 3.
 hidden byte tearsMax;    // In all logs together.
 hidden byte tornMax;     // The number of nodes that those tears may hit.
 hidden byte disksLag;    // If this is 0, only a leader can have unsynced writes.
+hidden byte hasOperator; // If this is 0, nobody accepts a loss.
 
 inline readSettings() {
     c_code {
@@ -59,6 +65,7 @@ inline readSettings() {
         tearsMax = atoi(getenv("TEARS"));
         tornMax = atoi(getenv("TORN"));
         disksLag = atoi(getenv("LAG"));
+        hasOperator = atoi(getenv("OPERATOR"));
     }
 }
 
@@ -96,6 +103,7 @@ typedef NodeState {
     bool hasVoted;               // In `syncedTerm`. Voting again for the same node changes nothing.
     bool isLeader;
     bool isInDoubt;
+    bool hasGivenUp;             // It no longer waits for silent members, until it restarts.
     bool wasTorn;
     // For each term, what the node has acknowledged to its leader. A tear doesn't take that back.
     byte matchIndex[TERMS_MAX];
@@ -108,6 +116,7 @@ typedef NodeState {
 
 NodeState node[NODES];
 byte tears, tornNodes;
+bool isLossAccepted;
 short leaderLog[TERMS_MAX + 1];  // For each term. The leader may have sent any part of it.
 byte commitIndex[TERMS_MAX + 1];
 
@@ -160,8 +169,10 @@ inline gossip(sender) {
 #define hasLedUpTo(id, end) (id != self && node[id].oldestLeaderClaim[firstRecentTerm] <= end)
 #define isAtLeastAsNewAsFormerLeader(end) (count(hasLedUpTo, end) > 0)
 
-#define doubtAllowsVote(end) \
-    (!me.isInDoubt || isAtLeastAsNewAsAllVoters(end) || isAtLeastAsNewAsFormerLeader(end))
+// After giving up, the code still prefers the newest log that it hears, which can only prevent
+// more.
+#define doubtAllowsVote(end) (!me.isInDoubt || me.hasGivenUp \
+    || isAtLeastAsNewAsAllVoters(end) || isAtLeastAsNewAsFormerLeader(end))
 
 // ---- Properties ----
 
@@ -180,7 +191,8 @@ inline checkLeaderCompleteness() {
             if
             :: leaderLog[laterTerm] != 0 && !startsWith(leaderLog[laterTerm], entries) ->
                 printf("  so the leader of term %d lacks a committed entry\n", laterTerm);
-                assert(false)
+                assert(isLossAccepted);
+                witness(witnessAcceptedLoss, true)
             :: else
             fi
         }
@@ -256,6 +268,7 @@ inline becomeLeader(winner, winnerName) {
 inline start() {
     becomeFollower();
     when(holds(formerLeaderHasNotRestarted), me.ledTerm = 0);
+    me.hasGivenUp = false;
     me.term = me.syncedTerm;
     me.log = me.syncedLog;
     when(me.isInDoubt && me.term <= me.doubtTerm && holds(startMovesToNextTerm),
@@ -364,7 +377,16 @@ inline endDoubt(leaderTerm) {
     printf("%c ends its doubt under the leader of term %d\n", name[self], leaderTerm);
     witness(witnessEndOfDoubt, commitIndex[me.doubtTerm] > 0);
     me.isInDoubt = false;
+    me.hasGivenUp = false;
     me.doubtTerm = 0
+}
+
+// `holdfast cluster accept-loss`, at one node.
+inline giveUp() {
+    onlyIf(me.isInDoubt && !me.hasGivenUp && (hasOperator || !holds(waitEndsOnlyIfAccepted)));
+    printf("%c stops waiting for silent members\n", name[self]);
+    me.hasGivenUp = true;
+    isLossAccepted = hasOperator
 }
 
 #define isSynced (me.term == me.syncedTerm && me.log == me.syncedLog)
@@ -478,6 +500,7 @@ proctype Node(byte self) {
         STEP(append(1)) STEP(append(2)) STEP(append(3))
         STEP(stepDown())
         STEP(endDoubt(1)) STEP(endDoubt(2)) STEP(endDoubt(3))
+        STEP(giveUp())
         STEP(syncAll())
         STEP(syncTerm())
         STEP(restart())

@@ -742,206 +742,210 @@ static const unsigned char page_176[] = {
 };
 
 static const unsigned char page_177[] = {
-#embed "../organizer/index.html"
+#embed "../organizer/hours.js"
 };
 
 static const unsigned char page_178[] = {
-#embed "../organizer/ledger.js"
+#embed "../organizer/index.html"
 };
 
 static const unsigned char page_179[] = {
-#embed "../organizer/lines.js"
+#embed "../organizer/ledger.js"
 };
 
 static const unsigned char page_180[] = {
-#embed "../organizer/lists.js"
+#embed "../organizer/lines.js"
 };
 
 static const unsigned char page_181[] = {
-#embed "../organizer/newshow.js"
+#embed "../organizer/lists.js"
 };
 
 static const unsigned char page_182[] = {
-#embed "../organizer/order.js"
+#embed "../organizer/newshow.js"
 };
 
 static const unsigned char page_183[] = {
-#embed "../organizer/orders.js"
+#embed "../organizer/order.js"
 };
 
 static const unsigned char page_184[] = {
-#embed "../organizer/payouts.js"
+#embed "../organizer/orders.js"
 };
 
 static const unsigned char page_185[] = {
-#embed "../organizer/pictures.js"
+#embed "../organizer/payouts.js"
 };
 
 static const unsigned char page_186[] = {
-#embed "../organizer/presales.js"
+#embed "../organizer/pictures.js"
 };
 
 static const unsigned char page_187[] = {
-#embed "../organizer/pricecheck.js"
+#embed "../organizer/presales.js"
 };
 
 static const unsigned char page_188[] = {
-#embed "../organizer/prices.js"
+#embed "../organizer/pricecheck.js"
 };
 
 static const unsigned char page_189[] = {
-#embed "../organizer/problems.js"
+#embed "../organizer/prices.js"
 };
 
 static const unsigned char page_190[] = {
-#embed "../organizer/queue.js"
+#embed "../organizer/problems.js"
 };
 
 static const unsigned char page_191[] = {
-#embed "../organizer/reseating.js"
+#embed "../organizer/queue.js"
 };
 
 static const unsigned char page_192[] = {
-#embed "../organizer/reservations.js"
+#embed "../organizer/reseating.js"
 };
 
 static const unsigned char page_193[] = {
-#embed "../organizer/run.js"
+#embed "../organizer/reservations.js"
 };
 
 static const unsigned char page_194[] = {
-#embed "../organizer/runchanges.js"
+#embed "../organizer/run.js"
 };
 
 static const unsigned char page_195[] = {
-#embed "../organizer/runlists.js"
+#embed "../organizer/runchanges.js"
 };
 
 static const unsigned char page_196[] = {
-#embed "../organizer/sale.js"
+#embed "../organizer/runlists.js"
 };
 
 static const unsigned char page_197[] = {
-#embed "../organizer/sales.js"
+#embed "../organizer/sale.js"
 };
 
 static const unsigned char page_198[] = {
-#embed "../organizer/saving.js"
+#embed "../organizer/sales.js"
 };
 
 static const unsigned char page_199[] = {
-#embed "../organizer/search.js"
+#embed "../organizer/saving.js"
 };
 
 static const unsigned char page_200[] = {
-#embed "../organizer/season.js"
+#embed "../organizer/search.js"
 };
 
 static const unsigned char page_201[] = {
-#embed "../organizer/seating.js"
+#embed "../organizer/season.js"
 };
 
 static const unsigned char page_202[] = {
-#embed "../organizer/seatkeys.js"
+#embed "../organizer/seating.js"
 };
 
 static const unsigned char page_203[] = {
-#embed "../organizer/seatprices.js"
+#embed "../organizer/seatkeys.js"
 };
 
 static const unsigned char page_204[] = {
-#embed "../organizer/session.js"
+#embed "../organizer/seatprices.js"
 };
 
 static const unsigned char page_205[] = {
-#embed "../organizer/shop.js"
+#embed "../organizer/session.js"
 };
 
 static const unsigned char page_206[] = {
-#embed "../organizer/show.js"
+#embed "../organizer/shop.js"
 };
 
 static const unsigned char page_207[] = {
-#embed "../organizer/shows.js"
+#embed "../organizer/show.js"
 };
 
 static const unsigned char page_208[] = {
-#embed "../organizer/signin.js"
+#embed "../organizer/shows.js"
 };
 
 static const unsigned char page_209[] = {
-#embed "../organizer/status.js"
+#embed "../organizer/signin.js"
 };
 
 static const unsigned char page_210[] = {
-#embed "../organizer/style.css"
+#embed "../organizer/status.js"
 };
 
 static const unsigned char page_211[] = {
-#embed "../organizer/subscriptions.js"
+#embed "../organizer/style.css"
 };
 
 static const unsigned char page_212[] = {
-#embed "../organizer/takings.js"
+#embed "../organizer/subscriptions.js"
 };
 
 static const unsigned char page_213[] = {
-#embed "../organizer/target.js"
+#embed "../organizer/takings.js"
 };
 
 static const unsigned char page_214[] = {
-#embed "../organizer/ticks.js"
+#embed "../organizer/target.js"
 };
 
 static const unsigned char page_215[] = {
-#embed "../organizer/till.js"
+#embed "../organizer/ticks.js"
 };
 
 static const unsigned char page_216[] = {
-#embed "../organizer/totals.js"
+#embed "../organizer/till.js"
 };
 
 static const unsigned char page_217[] = {
-#embed "../organizer/types.js"
+#embed "../organizer/totals.js"
 };
 
 static const unsigned char page_218[] = {
-#embed "../organizer/unfinished.js"
+#embed "../organizer/types.js"
 };
 
 static const unsigned char page_219[] = {
-#embed "../organizer/used.js"
+#embed "../organizer/unfinished.js"
 };
 
 static const unsigned char page_220[] = {
-#embed "../organizer/wishes.js"
+#embed "../organizer/used.js"
 };
 
 static const unsigned char page_221[] = {
-#embed "../organizer/zones.js"
+#embed "../organizer/wishes.js"
 };
 
 static const unsigned char page_222[] = {
-#embed "../payment/form.js"
+#embed "../organizer/zones.js"
 };
 
 static const unsigned char page_223[] = {
-#embed "../payment/own.js"
+#embed "../payment/form.js"
 };
 
 static const unsigned char page_224[] = {
-#embed "../payment/razorpay.js"
+#embed "../payment/own.js"
 };
 
 static const unsigned char page_225[] = {
-#embed "../payment/script.js"
+#embed "../payment/razorpay.js"
 };
 
 static const unsigned char page_226[] = {
-#embed "../payment/simulated.js"
+#embed "../payment/script.js"
 };
 
 static const unsigned char page_227[] = {
+#embed "../payment/simulated.js"
+};
+
+static const unsigned char page_228[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -1123,57 +1127,58 @@ static const struct holdfast_page pages[] = {
     {"organizer/halls.js", page_174, sizeof page_174},
     {"organizer/holding.js", page_175, sizeof page_175},
     {"organizer/holds.js", page_176, sizeof page_176},
-    {"organizer/index.html", page_177, sizeof page_177},
-    {"organizer/ledger.js", page_178, sizeof page_178},
-    {"organizer/lines.js", page_179, sizeof page_179},
-    {"organizer/lists.js", page_180, sizeof page_180},
-    {"organizer/newshow.js", page_181, sizeof page_181},
-    {"organizer/order.js", page_182, sizeof page_182},
-    {"organizer/orders.js", page_183, sizeof page_183},
-    {"organizer/payouts.js", page_184, sizeof page_184},
-    {"organizer/pictures.js", page_185, sizeof page_185},
-    {"organizer/presales.js", page_186, sizeof page_186},
-    {"organizer/pricecheck.js", page_187, sizeof page_187},
-    {"organizer/prices.js", page_188, sizeof page_188},
-    {"organizer/problems.js", page_189, sizeof page_189},
-    {"organizer/queue.js", page_190, sizeof page_190},
-    {"organizer/reseating.js", page_191, sizeof page_191},
-    {"organizer/reservations.js", page_192, sizeof page_192},
-    {"organizer/run.js", page_193, sizeof page_193},
-    {"organizer/runchanges.js", page_194, sizeof page_194},
-    {"organizer/runlists.js", page_195, sizeof page_195},
-    {"organizer/sale.js", page_196, sizeof page_196},
-    {"organizer/sales.js", page_197, sizeof page_197},
-    {"organizer/saving.js", page_198, sizeof page_198},
-    {"organizer/search.js", page_199, sizeof page_199},
-    {"organizer/season.js", page_200, sizeof page_200},
-    {"organizer/seating.js", page_201, sizeof page_201},
-    {"organizer/seatkeys.js", page_202, sizeof page_202},
-    {"organizer/seatprices.js", page_203, sizeof page_203},
-    {"organizer/session.js", page_204, sizeof page_204},
-    {"organizer/shop.js", page_205, sizeof page_205},
-    {"organizer/show.js", page_206, sizeof page_206},
-    {"organizer/shows.js", page_207, sizeof page_207},
-    {"organizer/signin.js", page_208, sizeof page_208},
-    {"organizer/status.js", page_209, sizeof page_209},
-    {"organizer/style.css", page_210, sizeof page_210},
-    {"organizer/subscriptions.js", page_211, sizeof page_211},
-    {"organizer/takings.js", page_212, sizeof page_212},
-    {"organizer/target.js", page_213, sizeof page_213},
-    {"organizer/ticks.js", page_214, sizeof page_214},
-    {"organizer/till.js", page_215, sizeof page_215},
-    {"organizer/totals.js", page_216, sizeof page_216},
-    {"organizer/types.js", page_217, sizeof page_217},
-    {"organizer/unfinished.js", page_218, sizeof page_218},
-    {"organizer/used.js", page_219, sizeof page_219},
-    {"organizer/wishes.js", page_220, sizeof page_220},
-    {"organizer/zones.js", page_221, sizeof page_221},
-    {"payment/form.js", page_222, sizeof page_222},
-    {"payment/own.js", page_223, sizeof page_223},
-    {"payment/razorpay.js", page_224, sizeof page_224},
-    {"payment/script.js", page_225, sizeof page_225},
-    {"payment/simulated.js", page_226, sizeof page_226},
-    {"payment/stripe.js", page_227, sizeof page_227},
+    {"organizer/hours.js", page_177, sizeof page_177},
+    {"organizer/index.html", page_178, sizeof page_178},
+    {"organizer/ledger.js", page_179, sizeof page_179},
+    {"organizer/lines.js", page_180, sizeof page_180},
+    {"organizer/lists.js", page_181, sizeof page_181},
+    {"organizer/newshow.js", page_182, sizeof page_182},
+    {"organizer/order.js", page_183, sizeof page_183},
+    {"organizer/orders.js", page_184, sizeof page_184},
+    {"organizer/payouts.js", page_185, sizeof page_185},
+    {"organizer/pictures.js", page_186, sizeof page_186},
+    {"organizer/presales.js", page_187, sizeof page_187},
+    {"organizer/pricecheck.js", page_188, sizeof page_188},
+    {"organizer/prices.js", page_189, sizeof page_189},
+    {"organizer/problems.js", page_190, sizeof page_190},
+    {"organizer/queue.js", page_191, sizeof page_191},
+    {"organizer/reseating.js", page_192, sizeof page_192},
+    {"organizer/reservations.js", page_193, sizeof page_193},
+    {"organizer/run.js", page_194, sizeof page_194},
+    {"organizer/runchanges.js", page_195, sizeof page_195},
+    {"organizer/runlists.js", page_196, sizeof page_196},
+    {"organizer/sale.js", page_197, sizeof page_197},
+    {"organizer/sales.js", page_198, sizeof page_198},
+    {"organizer/saving.js", page_199, sizeof page_199},
+    {"organizer/search.js", page_200, sizeof page_200},
+    {"organizer/season.js", page_201, sizeof page_201},
+    {"organizer/seating.js", page_202, sizeof page_202},
+    {"organizer/seatkeys.js", page_203, sizeof page_203},
+    {"organizer/seatprices.js", page_204, sizeof page_204},
+    {"organizer/session.js", page_205, sizeof page_205},
+    {"organizer/shop.js", page_206, sizeof page_206},
+    {"organizer/show.js", page_207, sizeof page_207},
+    {"organizer/shows.js", page_208, sizeof page_208},
+    {"organizer/signin.js", page_209, sizeof page_209},
+    {"organizer/status.js", page_210, sizeof page_210},
+    {"organizer/style.css", page_211, sizeof page_211},
+    {"organizer/subscriptions.js", page_212, sizeof page_212},
+    {"organizer/takings.js", page_213, sizeof page_213},
+    {"organizer/target.js", page_214, sizeof page_214},
+    {"organizer/ticks.js", page_215, sizeof page_215},
+    {"organizer/till.js", page_216, sizeof page_216},
+    {"organizer/totals.js", page_217, sizeof page_217},
+    {"organizer/types.js", page_218, sizeof page_218},
+    {"organizer/unfinished.js", page_219, sizeof page_219},
+    {"organizer/used.js", page_220, sizeof page_220},
+    {"organizer/wishes.js", page_221, sizeof page_221},
+    {"organizer/zones.js", page_222, sizeof page_222},
+    {"payment/form.js", page_223, sizeof page_223},
+    {"payment/own.js", page_224, sizeof page_224},
+    {"payment/razorpay.js", page_225, sizeof page_225},
+    {"payment/script.js", page_226, sizeof page_226},
+    {"payment/simulated.js", page_227, sizeof page_227},
+    {"payment/stripe.js", page_228, sizeof page_228},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -1,5 +1,5 @@
 // The reader's language: what is written, and how numbers, money and times look in it.
-import { listedDay, localTime } from "../common/times.js";
+import { listedDay, localTime, startOf } from "../common/times.js";
 
 // language.js has chosen the language, and is loading its strings. Staff pages are in English.
 export const language = document.documentElement.lang;
@@ -71,15 +71,13 @@ const day = (span) => localTime(span, locale, {
 });
 
 /** When an event begins and, if it has an end, when it ends. */
-export const showTime = ({ starts_at: from, ends_at: until, time_zone: zone }) =>
-  day({ from, until, zone });
+export const showTime = (show) => day({ ...startOf(show), until: show.ends_at });
 
 const listedTime = { ...listedDay, hour: "numeric", minute: "2-digit" };
-const shortDay = (from, zone) =>
-  localTime({ from, zone }, locale, { ...listedTime, timeZoneName: "short" });
+const shortDay = (span) => localTime(span, locale, { ...listedTime, timeZoneName: "short" });
 
 /** When an event begins, as every list writes it. */
-export const shortTime = ({ starts_at: from, time_zone: zone }) => shortDay(from, zone);
+export const shortTime = (show) => shortDay(startOf(show));
 
 const marks = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const fromTheRight = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
@@ -94,9 +92,8 @@ export function alone(name) {
 }
 
 /**
- * Whether seats can be bought at that time, or why not. The API sells until an event is archived,
- * and the page only until the show is over. If the organizer has set no end, latecomers have an
- * hour.
+ * Whether seats can be bought at that time, or why not. If the organizer has set no end, the page
+ * gives latecomers an hour.
  * @param {{starts_at: string, status?: string, listed?: boolean, ends_at?: string | null,
  *   on_sale_at?: string | null, off_sale_at?: string | null}} event
  * @param {number} now
@@ -116,7 +113,7 @@ export function saleState(event, now) {
 
 /** @param {{on_sale_at?: string | null, time_zone?: string | null}} event */
 export const onSaleFrom = ({ on_sale_at: from, time_zone: zone }, isShort = false) =>
-  words.onSaleFrom(isShort ? shortDay(from, zone) : day({ from, zone }));
+  words.onSaleFrom(isShort ? shortDay({ from, zone }) : day({ from, zone }));
 
 /** The buyer's own deadlines are on the buyer's own clock. */
 export const clockTime = (time) =>

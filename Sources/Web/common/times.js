@@ -5,7 +5,15 @@
  * @property {string} from
  * @property {string | null | undefined} [until]
  * @property {string | null | undefined} [zone] the event's `time_zone`
+ * @property {number | undefined} [offset] its `utc_offset_seconds`, if `from` is its start
  */
+
+/**
+ * @param {{starts_at: string, time_zone?: string | null, utc_offset_seconds?: number}} show
+ * @returns {Span}
+ */
+export const startOf = ({ starts_at: from, time_zone: zone, utc_offset_seconds: offset }) =>
+  ({ from, zone, offset });
 
 /** How lists write a day. The year is always there, so that all rows of a list look alike. */
 export const listedDay = /** @type {const} */ (
@@ -17,14 +25,28 @@ export const listedDay = /** @type {const} */ (
  * @param {Span} span @param {string} locale
  * @param {Intl.DateTimeFormatOptions} look with the `timeZoneName` to use if one is needed
  */
-export function localTime({ from, until, zone }, locale, look) {
-  const timeZone = zone ? knownZone(zone) : undefined;
+export function localTime({ from, until, zone, offset }, locale, look) {
+  const venues = zone ? knownZone(zone) : undefined;
+  const timeZone = venues && offset !== undefined ? meantZone(from, venues, offset) : venues;
   const isReaders = timeZone === knownZone(undefined);
   const format = new Intl.DateTimeFormat(locale, {
     ...look, timeZone, timeZoneName: isReaders ? undefined : look.timeZoneName,
   });
   return until ? format.formatRange(new Date(from), new Date(until))
     : format.format(new Date(from));
+}
+
+/**
+ * The zone, unless it shows this time at another hour than was meant. Then it is the offset.
+ * @param {string} time @param {string} zone @param {number} offset in seconds
+ */
+function meantZone(time, zone, offset) {
+  const fixed = (offset < 0 ? "-" : "+")
+    + new Date(Math.abs(offset) * 1000).toISOString().slice(11, 16);
+  /** @param {string} timeZone @param {number} ms */
+  const clock = (timeZone, ms) =>
+    new Date(Date.parse(time) + ms).toLocaleString("en", { timeZone });
+  return clock(zone, 0) === clock("UTC", offset * 1000) ? zone : knownZone(fixed) ?? zone;
 }
 
 /**

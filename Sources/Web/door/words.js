@@ -1,5 +1,5 @@
 // Seats, times and numbers as the staff at the door read them.
-import { listedDay, localTime } from "../common/times.js";
+import { listedDay, localTime, startOf } from "../common/times.js";
 import { settings } from "./session.js";
 
 const locale = navigator.languages.find((tag) => tag.startsWith("en")) ?? "en-GB";
@@ -12,8 +12,7 @@ export const number = (/** @type {number} */ value) => value.toLocaleString(loca
 export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
 
 /** @param {{starts_at: string, time_zone: string | null}} show */
-export const showTime = ({ starts_at: from, time_zone: zone }) => localTime({ from, zone }, locale,
-  { ...clock, ...listedDay });
+export const showTime = (show) => localTime(startOf(show), locale, { ...clock, ...listedDay });
 
 /**
  * The time on the venue's clocks, with the day unless it is today.

@@ -48,6 +48,7 @@ const known = {
   settings_differ: ["read", "Problems"],
   refunds_blocked: ["refund", "Refunds due"],
   show_in_past: ["date", "Problems"],
+  show_hour_differs: ["hall", "Problems"],
   paymentsOverdue: ["money", "Payments overdue"],
   payoutsOverdue: ["payout", "Payouts overdue"],
   keyNeeded: ["key"],

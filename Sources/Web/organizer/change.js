@@ -29,8 +29,11 @@ export function isSame(one = false, other = false) {
 export async function changeShow(known, changes) {
   const path = `/events/${known.show.event_id}`;
   for (;;) {
+    // A new start must say when sales close, even if that stays.
+    const body =
+      { ..."starts_at" in changes && { off_sale_at: known.show.off_sale_at }, ...changes };
     try {
-      return await ask("PATCH", path, { body: changes, headers: { "If-Match": known.tag } });
+      return await ask("PATCH", path, { body, headers: { "If-Match": known.tag } });
     } catch (error) {
       if (!isRefusal(error, "revision_mismatch")) throw error;
     }

@@ -79,7 +79,7 @@ function cards(fields, { show, hall }, sharing) {
     card("Sales", make("div.entries", {},
       entry("Sales open", opens, "If empty, sales open when you start selling."),
       entry("Sales close", closes,
-        "If empty, sales continue after the show starts. The box office ignores this time."),
+        "If empty, sales close when the show is over. The box office ignores this time."),
       buyerEntries(fields)),
     !isDraft(show) && choice("Show it in the public list of shows",
       bound(fields, "listed", { type: "checkbox" }))),

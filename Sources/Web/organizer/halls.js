@@ -3,7 +3,8 @@ import { fill, make } from "../common/dom.js";
 import {
   button, counted, entry, hint, input, link, question, select, title, toast,
 } from "./controls.js";
-import { ask, isIncomplete, key, readMerged, refresh } from "./session.js";
+import { saveKeepingHours } from "./hours.js";
+import { ask, isIncomplete, key, readMerged } from "./session.js";
 
 /** @typedef {import("./types.js").Hall} Hall */
 
@@ -31,15 +32,14 @@ function rename(hall) {
   const zone = select([...known].sort().map((id) => [id, id.replaceAll("_", " ")]), current);
   const address = input({ value: hall.address ?? "", maxLength: 256 });
   question("Name and address", [entry("Name", name),
-    entry("Address", address, "Buyers see it with each show."), entry("Time zone", zone,
-      "If you change the zone, check the times of this hall’s shows right away.")], {
+    entry("Address", address, "Buyers see it with each show."),
+    entry("Time zone", zone)], {
     label: "Save",
     async work() {
       const body =
         { name: name.value.trim(), address: address.value.trim() || null, time_zone: zone.value };
-      await ask("PATCH", `/venues/${hall.venue_id}`, { body });
-      toast("Saved.");
-      refresh();
+      const save = () => ask("PATCH", `/venues/${hall.venue_id}`, { body });
+      await saveKeepingHours(hall, zone.value, save);
     },
   });
 }

@@ -78,9 +78,9 @@ function reasonOf({ waits_for: wait, provider, payout_reference: pending, row })
   if (provider !== "external" || wait === "dispute") return reasons[wait];
   if (wait !== "review") return "";
   return row
-    ? "Two sellers may have recorded the same payment. Pay only if the buyer has paid twice. "
+    ? "The same payment may have been recorded twice. Pay only if the buyer has paid twice. "
       + "Otherwise press “Pay out”, and choose “It was the same money”."
-    : "A payout has failed, or two sellers may have recorded the same payment. "
+    : "A payout has failed, or the same payment may have been recorded twice. "
       + `${isCashier() ? "Ask a manager" : "Open the order"} to find out before you pay.`;
 }
 
@@ -91,6 +91,8 @@ const line = (refund, isPayable) => make("li", {}, make("div", {},
       refund.order_number && `Order ${refund.order_number}.`,
       refund.provider === "external" && `Paid by: ${wayOf(refund)}.`, reasonOf(refund),
       refund.former_holder && "The order has changed hands, but this money hasn’t.",
+      refund.paid_by && `The money came from ${customerOf({ user_id: refund.paid_by })
+        || "an earlier holder"}.`,
     ].filter(Boolean).join(" "))),
   make("strong", {}, money(refund.amount, refund.currency)),
   isPayable && button("Pay out", () => askToPay(refund)),

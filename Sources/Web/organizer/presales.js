@@ -76,7 +76,8 @@ const addressOf = (show, { allotment, code }) => `${location.origin}/#event/${sh
 
 /** @param {Presale} presale @param {string | null} zone */
 const describe = ({ code, opens_at: from, closes_at: until, then, seats, available }, zone) => [
-  `${available} of ${counted(seats, "seat")} left`, code ? `code ${code}` : "no code",
+  `${available} of ${counted(seats, "seat")} left`,
+  code ? `code ${code}` : from ? "no code" : "box office only",
   from && `from ${when(from, zone)}`, until && `until ${when(until, zone)}`,
   until && then && "then general sale",
 ].filter(Boolean).join(" · ");

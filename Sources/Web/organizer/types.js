@@ -12,6 +12,7 @@
  * @property {string} venue_id
  * @property {string | null} time_zone
  * @property {string} starts_at
+ * @property {number} [utc_offset_seconds]
  * @property {string | null} ends_at
  * @property {string | null} on_sale_at
  * @property {string | null} off_sale_at
@@ -121,6 +122,7 @@
  * @property {string} user_id the creditor's, like `holder`
  * @property {Order["holder"]} [holder]
  * @property {boolean} [former_holder]
+ * @property {string} [paid_by]
  * @property {string} [payout_reference] of the payout that is pending
  *
  * @typedef {OpenRefund & Pick<Order, "order_id" | "event_id" | "currency">

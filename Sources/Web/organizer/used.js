@@ -42,7 +42,7 @@ function usedText({ admitted_seat_ids: admitted }, venue, ids) {
 /** @type {typeof usedText} */
 export function usedInExchange(order, venue, ids) {
   const text = usedText(order, venue, ids);
-  return text && `${text} A new ticket admits a guest again.`;
+  return text && `${text} A new ticket admits a guest again only if it is for another show.`;
 }
 
 /**

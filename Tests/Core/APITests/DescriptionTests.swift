@@ -120,6 +120,7 @@ func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: Describe
         let isForOtherProgram = body["program"]?.text ?? "webhooks" != "webhooks"
         let contradictsItself =
             body["blocked"] == .boolean(false) && body["allotment"]?.text != nil
+            || body["keep_tickets"] != nil && body["user_id"] == nil
             || endpoint == .hold && body["code"]?.text != nil
             || isForOtherProgram && body["standby"] ?? body["oldest_change_at"] != nil
         // Safe to skip: no schema can say that these fields contradict the others.

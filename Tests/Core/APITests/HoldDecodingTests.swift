@@ -30,7 +30,7 @@ private func body(
         #expect(new.key == "k")
         #expect(new.seats == ["P-A-1", "P-A-2"])
         #expect(new.ttlSeconds == ttl)
-        #expect(new.holdBits == client.drawn)
+        #expect(new.holdBits & ~(0xFFFF << 32) == client.drawn)
     }
     #expect(client.drawn == 104)
 }

@@ -391,7 +391,9 @@ extension Refusal {
         case .amountMismatch(let amount, let currency): "costs \(amount) \(currency)"
         case .noProvider: "no provider"
         case .refundPaid: "paid out already"
-        case .seatsRefused(let isOverLimit): isOverLimit ? "over the limit" : "refused before"
+        case .seatsRefused(.seatLimit): "over the limit"
+        case .seatsRefused(.showOver): "show over"
+        case .seatsRefused: "refused before"
         case .amountChanged(let amount, let currency): "now costs \(amount) \(currency)"
         case .feature(let refusal): refusal.tag
         case .saleClosed(let status): "closed \(status)"

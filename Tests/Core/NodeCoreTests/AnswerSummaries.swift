@@ -101,7 +101,9 @@ extension Refusal {
         case .amountMismatch: "amount mismatch"
         case .noProvider: "no provider"
         case .refundPaid: "refund paid"
-        case .seatsRefused(let isOverLimit): isOverLimit ? "over the limit" : "refused before"
+        case .seatsRefused(.seatLimit): "over the limit"
+        case .seatsRefused(.showOver): "show over"
+        case .seatsRefused: "refused before"
         case .amountChanged(let amount, _): "amount changed to \(amount)"
         case .feature(let refusal): refusal.summary
         case .eventInvalid(let fault): "event \(fault)"

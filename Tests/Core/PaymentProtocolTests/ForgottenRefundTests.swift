@@ -18,6 +18,7 @@ struct ForgottenRefundTests {
         switch terms(settled).step(after: found) {
         case .answer(let it): "\(it.id) \(it.amount) \(it.status.rawValue) as \(it.reference)"
         case .make(let amount, let part): "make \(amount), part \(part)"
+        case .review: "review"
         }
     }
 
@@ -34,8 +35,17 @@ struct ForgottenRefundTests {
         #expect(step(made("new", 1_000), settled: [other]) == "make 700, part 1")
     }
 
-    @Test func refundsByPeopleDoNotCount() {
-        #expect(step(made("", 800)) == "make 1000, part 0")
+    @Test func refundsByPeopleNeedAReviewUntilTheyAreRecorded() {
+        #expect(step(made("", 800)) == "review")
+        #expect(step(made("", 800, .failed)) == "make 1000, part 0")
+        #expect(step(made("", 800), made("new", 1_000)) == "new 1000 succeeded as re_new")
+        var recorded = terms(nil)
+        recorded.paidOut = 800
+        #expect(recorded.step(after: [made("", 800)]) == .make(amount: 1_000, part: 0))
+        #expect(recorded.step(after: [made("", 800), made("", .max)]) == .review)
+    }
+
+    @Test func payoutsThatTheProviderLacksDoNotCount() {
         let transfer = SettledRefund(id: "rejected", reference: "transfer 17", amount: 500)
         #expect(step(made("lost", 1_000), settled: [transfer]) == "new 1000 succeeded as re_lost")
     }

@@ -13,7 +13,7 @@ struct Bench {
     init(
         voters: [UInt16] = [1, 2, 3], learners: [UInt16] = [], terms: [UInt64] = [],
         term: UInt64? = nil, vote: UInt16? = nil, committed: UInt64 = 0, base: LogPosition = .zero,
-        tailEntriesMax: Int = .max, doubtTerm: UInt64? = nil,
+        tailEntriesMax: Int = .max, doubtTerm: UInt64? = nil, hasAllMemberChanges: Bool = false,
         configure: (inout RaftConfiguration) -> Void = { _ in }
     ) throws {
         let voterSets = try VoterSets(
@@ -30,6 +30,7 @@ struct Bench {
                 term: term.map { Term($0) } ?? terms.last.term, vote: vote.map { NodeID($0) }),
             terms: terms, tail: Array(log.suffix(tailEntriesMax)), committed: LogIndex(committed))
         restored.marks.doubtTerm = doubtTerm.map { Term($0) }
+        restored.hasAllMemberChanges = hasAllMemberChanges
         raft = Raft(configuration, restored: restored, random: PRNG(seed: 1))
     }
 

@@ -78,6 +78,25 @@ struct DoubtTests {
         #expect(bench.raft.awaitsAllLogs)
     }
 
+    @Test(arguments: [true, false])
+    func silentLearnerIsAwaitedOnlyIfItsPromotionMayBeLost(hasAllMemberChanges: Bool) throws {
+        var bench = try Bench(
+            learners: [4], terms: [1, 1], doubtTerm: 1, hasAllMemberChanges: hasAllMemberChanges)
+        bench.perform { $0.start(effects: &$1) }
+        bench.hear([2: claim(at(1, 2)), 3: claim(at(1, 2))])
+        #expect(bench.raft.awaitedMembers == (hasAllMemberChanges ? [] : [NodeID(4)]))
+        #expect(askForVote(&bench, for: at(1, 2)) == hasAllMemberChanges)
+        #expect(bench.raft.forcedElections.isEmpty)
+    }
+
+    @Test func operatorEndsTheWaitForANewerLogThatCannotCampaign() throws {
+        var bench = try bench(doubtTicks: .max)
+        bench.hear([2: claim(at(1, 2)), 3: claim(at(1, 3), canCampaign: false)])
+        #expect(!askForVote(&bench, for: at(1, 2)) && bench.raft.awaitedMembers == [NodeID(3)])
+        bench.perform { raft, _ in raft.acceptLoss() }
+        #expect(askForVote(&bench, for: at(1, 2)))
+    }
+
     @Test func timeOfDoubtRunsOnlyWhileAMajorityIsHeard() throws {
         var bench = try bench()
         bench.hear([:], ticks: 1_000)

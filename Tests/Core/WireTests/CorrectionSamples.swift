@@ -54,6 +54,10 @@ extension CommandSamples {
             "d1aa91a", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
             { .correctOrder($0) }
         ).only(["of a payment": { $0.payment = id(5) }]),
+        CommandForms(
+            "unreleased", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
+            { .correctOrder($0) }
+        ).only(["paid": { $0.paid = PaidRefund(method: "card", reference: "re_1") }]),
         CommandForms("6a18edf", "hold", Release.hold, { .hold($0) }).only([
             "with inherited types": {
                 $0.options = HoldOptions(exchange: SeatExchange(order: id(1), seats: seats))

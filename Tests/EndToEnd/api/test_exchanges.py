@@ -39,10 +39,10 @@ def handover_hides_the_other_order(office):
     old = office.buy([1, 2])
     new = office.commit(office.offer(old, [1], [3]))
     shown = ["moved_to" in office.read_as_buyer(old)]
-    office.ask("PATCH", f"/orders/{new['order_id']}", {"user_id": "bob"})
+    office.ask("PATCH", f"/orders/{new['order_id']}", {"user_id": "bob", "keep_tickets": True})
     shown += ["moved_to" in office.read_as_buyer(old), "moved_to" in office.read(old)]
-    office.ask("PATCH", f"/orders/{new['order_id']}", {"user_id": "ann"})
-    office.ask("PATCH", f"/orders/{old['order_id']}", {"user_id": "bob"})
+    office.ask("PATCH", f"/orders/{new['order_id']}", {"user_id": "ann", "keep_tickets": True})
+    office.ask("PATCH", f"/orders/{old['order_id']}", {"user_id": "bob", "keep_tickets": True})
     return [*shown, "order_id" in office.read_as_buyer(new)["exchange"]]
 
 

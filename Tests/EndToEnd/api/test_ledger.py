@@ -130,7 +130,8 @@ def test_a_debt_stays_with_its_creditor_until_their_name_is_erased(cluster, way)
     (refund,) = office.act(order, "refunds", amount=500)["open_refunds"]
     office.ask("PATCH", path, {"holder": ann})
     new = (office.act(order, "reissue", **bob) if way == "reissue"
-           else office.ask("PATCH", path, bob if way == "user" else {"holder": bob["holder"]}))
+           else office.ask("PATCH", path, bob | {"keep_tickets": True} if way == "user"
+                           else {"holder": bob["holder"]}))
     later = office.act(new, "cancel", seat_ids=ids([2]))["open_refunds"][-1]
     assert "ann" not in str(office.read_as_buyer(new)).lower().replace("'user_id': 'ann'", "")
     cluster.ask("POST", "/cluster/flush")

@@ -7,6 +7,7 @@ import uuid
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -198,7 +199,15 @@ def test_an_empty_array_for_paying_is_an_empty_object(shop: Shop) -> None:
     assert (answer.status, answer.body["pay_by"], answer.warning) == (202, None, "")
 
 
-def test_a_second_charge_is_told_the_recorded_reference(shop: Shop) -> None:
+@pytest.fixture
+def upgrading(tmp_path: Path) -> Iterator[Shop]:
+    with NewCluster(tmp_path, "--payments", "own") as cluster:
+        cluster.start({'"data_dir"': '"feature_level_max": 15, "data_dir"'})
+        yield Shop(cluster)
+
+
+def test_before_level_16_a_second_charge_is_told_the_recorded_reference(upgrading: Shop) -> None:
+    shop = upgrading
     first, second = "ch_" + "1" * 125, "ch_2"
     hold, payment = shop.begin_payment()
     other, _ = shop.hold()

@@ -10,6 +10,8 @@ from cluster import wait_until
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 120}}]}]
 TYPES = [{"id": "adult", "name": "Adult"},
          {"id": "school", "name": "School", "prices": {"*": 900}, "sellers_only": True}]
+# No reservation lasts longer than ten years.
+YEAR = int(in_days(0)[:4]) + 4
 
 
 @pytest.fixture(scope="module")
@@ -25,7 +27,8 @@ def tills(cluster):
 
 @pytest.fixture
 def event(cluster):
-    return cluster.make_event(uuid.uuid4().hex, HALL, {"S": 2000}, ticket_types=TYPES)
+    return cluster.make_event(uuid.uuid4().hex, HALL, {"S": 2000}, ticket_types=TYPES,
+                              starts_at=f"{YEAR}-01-16T19:30:00Z")
 
 
 def hold(till, event, quantity=2):
@@ -177,13 +180,13 @@ def test_reservation_follows_its_show_through_a_restart(cluster, tills, event):
         cluster.ask("PATCH", path, change)
         return reserve(till, held)["pay_by"][:16]
 
-    assert deadline_after(name="Hamlet") == "2031-01-17T01:30"
-    assert deadline_after(status="paused") > "2035"
-    assert deadline_after(status="on_sale", starts_at="2021-02-01T19:00:00Z") > "2035"
+    assert deadline_after(name="Hamlet") == f"{YEAR}-01-17T01:30"
+    assert deadline_after(status="paused") > f"{YEAR + 4}"
+    assert deadline_after(status="on_sale", starts_at="2021-02-01T19:00:00Z") > f"{YEAR + 4}"
     cluster.ask("POST", "/cluster/flush")
     cluster.reconfigure("", "")
-    times = {"starts_at": "2031-02-01T19:00:00Z", "ends_at": "2031-02-01T21:00:00Z"}
-    assert deadline_after(**times) == "2031-02-01T21:00"
+    times = {"starts_at": f"{YEAR}-02-01T19:00:00Z", "ends_at": f"{YEAR}-02-01T21:00:00Z"}
+    assert deadline_after(**times) == f"{YEAR}-02-01T21:00"
     order = reserve(till, held)["order_id"]
     cluster.ask("PATCH", path, {"status": "cancelled"})
     wait_until(lambda: read(till, f"/orders/{order}")["status"] == "failed")
@@ -193,7 +196,8 @@ def test_only_a_reservation_lasts_longer_than_a_week(tills, event):
     held = hold(tills[0], event)
     with refused("invalid_field"):
         reserve(tills[0], held, seconds=700_000, reservation=False)
-    assert held["expires_at"] < reserve(tills[0], held, seconds=700_000)["pay_by"] < "2031-01-17"
+    pay_by = reserve(tills[0], held, seconds=700_000)["pay_by"]
+    assert held["expires_at"] < pay_by < f"{YEAR}-01-17"
 
 
 def test_buyers_cannot_choose_the_sellers_type_or_hold_for_a_group(cluster, tills, event):

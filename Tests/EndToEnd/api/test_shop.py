@@ -20,7 +20,7 @@ def test_each_organization_has_its_own_shop(cluster):
     rose = cluster.client(key["key"])
     venue = rose.call("POST", "/venues", {"name": "Rose", "sections": HALL}, key="v").json
     event = rose.call("POST", "/events", {
-        "name": "Faustus", "venue_id": venue["venue_id"], "starts_at": "2031-01-16T19:30:00Z",
+        "name": "Faustus", "venue_id": venue["venue_id"], "starts_at": "2087-01-16T19:30:00Z",
         "currency": "GBP", "prices": {"S": 1}}, key="e").json["event_id"]
     assert cluster.ask("PUT", "/shop", SHOP) == SHOP
     assert cluster.ask("GET", f"/shop?event_id={event}&{NOW}")["name"] is None

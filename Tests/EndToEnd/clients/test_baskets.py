@@ -358,7 +358,7 @@ def test_tickets_that_staff_have_reissued_stay_with_the_buyer(shop, is_cancelled
 
 @pytest.mark.parametrize(("second", "key", "failure"), [
     ({"currency": "USD"}, SELLER_KEY, "mixed_currencies"), ({}, None, "forbidden"),
-    ({"on_sale_at": "2031-01-16T00:00:00Z"}, SELLER_KEY, "not_on_sale")])
+    ({"on_sale_at": "2087-01-16T00:00:00Z"}, SELLER_KEY, "not_on_sale")])
 def test_a_basket_that_cannot_be_sold_keeps_no_seats(shop, second, key, failure):
     shop.begin({}, second)
     expect(shop.sell(key)["result"], failure=failure)

@@ -65,8 +65,8 @@ def hold(cluster):
 def test_an_abandoned_handover_does_not_undo_the_next_one(cluster, hold):
     order = cluster.client().buy(hold["hold_id"], key="pay", payment_token="tok_visa")["order_id"]
     with frozen_follower(cluster) as shop:
-        shop.change_order(order, user_id="bob")
-        shop.change_order(order, user_id="cy")
+        shop.change_order(order, user_id="bob", keep_tickets=True)
+        shop.change_order(order, user_id="cy", keep_tickets=True)
     expect(read(cluster.client(), f"/orders/{order}"), user_id="cy")
 
 

@@ -74,14 +74,14 @@ def test_an_invalid_or_unknown_field_is_refused_by_default(connect, site):
                error="Problem", code="invalid_field")
 
 
-def test_a_second_charge_is_logged_without_secrets_and_the_call_succeeds(connect, site):
+def test_a_warning_is_logged_without_secrets_and_the_call_succeeds(connect, site):
     shop = connect(SELLER_KEY)
     payment = shop.do("buy", site.hold(site.show(0), "S-A-1"), "k", {"paying": {}})["payment_id"]
     expect(shop.attempt("reportPayment", payment, "succeeded", "ch_1"), warnings=[])
-    second = shop.attempt("reportPayment", payment, "succeeded", "ch_2")
-    [warning] = second["warnings"]
-    assert warning.startswith("Holdfast: POST /payments/{id}: ") and '"ch_1"' in warning
-    expect(second["result"], status="confirmed")
+    dispute = shop.attempt("reportDispute", payment, "open", "dp_1", 1_000_000)
+    expect(dispute, error=None)
+    [warning] = dispute["warnings"]
+    assert warning.startswith("Holdfast: POST /payments/{id}/disputes: ") and "above" in warning
 
 
 def test_a_buyer_passes_the_waiting_room_and_shows_on_the_map(connect, site):

@@ -93,7 +93,7 @@ def test_a_hold_that_staff_were_paid_for_during_the_lock_is_not_charged(shop):
 def test_a_charge_that_staff_have_reported_under_another_name_stays_the_shops(shop):
     shop.before = {"/till/charge": lambda _: report(shop, status="succeeded", reference="R-1")}
     cancel(shop, sell(shop))
-    check_refund(shop, "cancelled")
+    check_refund(shop, "cancelled", reviews=1)
 
 
 @pytest.mark.parametrize(("seats", "money"), [

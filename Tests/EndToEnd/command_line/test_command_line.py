@@ -50,7 +50,7 @@ def share(tmp_path_factory: pytest.TempPathFactory) -> Path:
         "holdfast-cluster": ROOT / "scripts/cluster",
     }.items():
         (folder / "bin" / name).symlink_to(path)
-    run(ROOT / "scripts/parts/package/pages", folder, "1.0", "2030-01-01", *folder.glob("bin/*"))
+    run(ROOT / "scripts/parts/package/pages", folder, "1.0", "2086-01-01", *folder.glob("bin/*"))
     return folder
 
 

@@ -56,10 +56,11 @@ def test_a_second_show_in_a_hall_at_one_time_is_pointed_out(cluster):
         event_command(cluster, *add, edge, "--yes")
 
 
-def test_postponing_warns_if_sales_still_close_on_the_old_day(cluster):
+def test_postponing_is_refused_if_sales_would_close_on_the_old_day(cluster):
     event = cluster.make_event("Later", HALL, {"S": 1}, starts_at=START,
                                off_sale_at="2999-01-16T19:00:00Z")
-    moved = event_command(cluster, "set", event, "--starts", "2999-02-16T19:30Z", "--yes")
+    moved = event_command(cluster, "set", event, "--starts", "2999-02-16T19:30Z", "--yes",
+                          is_refused=True)
     assert "--off-sale 2999-02-16T19:00" in moved.stderr
     both = ["--starts", "2999-03-16T19:30Z", "--off-sale", "2999-03-16T19:00Z"]
     assert event_command(cluster, "set", event, *both).stderr == ""

@@ -45,7 +45,7 @@ def courier(cluster):
 
 def open_lobbies(cluster, name):
     """A waiting room and a ballot, whose sale opens now. Their round appears a little later."""
-    event = cluster.make_event(name, HALL, {"S": 100}, on_sale_at="2030-01-01T00:00:00Z")
+    event = cluster.make_event(name, HALL, {"S": 100}, on_sale_at="2086-01-01T00:00:00Z")
     terms = {"state": "open", "beacon": {
         "chain": "drand-quicknet", "round": (int(time.time()) - GENESIS) // 3 + 4}}
     cluster.ask("PUT", f"/events/{event}/queue", terms | {"draw": True})
@@ -83,7 +83,7 @@ def test_command_without_an_event_serves_all(cluster, courier):
 
 
 def test_ballot_that_was_off_until_its_beacon_is_unproven_but_not_wrong(cluster):
-    event = cluster.make_event("Off", HALL, {"S": 100}, on_sale_at="2030-01-01T00:00:00Z")
+    event = cluster.make_event("Off", HALL, {"S": 100}, on_sale_at="2086-01-01T00:00:00Z")
     path, opening = f"/events/{event}/wishes", int(time.time()) - 60
     beacon = {"chain": "drand-quicknet", "round": (opening - GENESIS) // 3 + 4}
     cluster.ask("PUT", path, {"state": "open", "order": "lot", "beacon": beacon})

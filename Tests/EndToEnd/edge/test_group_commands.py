@@ -27,7 +27,7 @@ def test_a_venue_and_its_events_are_in_the_chosen_group_and_in_the_lists(cluster
     added = holdfast(cluster, "venue", "add", tmp_path / "hall.csv", "--group", 1)
     [venue] = re.findall(r"ven_\w+", added.stdout)
     event = holdfast(cluster, "event", "add", "--venue", venue, "--name", "Lear", "--starts",
-                     "2031-01-16T19:30:00Z", "--currency", "EUR", "--price", "*=10", "--json")
+                     "2087-01-16T19:30:00Z", "--currency", "EUR", "--price", "*=10", "--json")
     assert json.loads(event.stdout)["group"] == 1
     events = holdfast(cluster, "event", "list").stdout
     assert "Lear" in events and cluster.demo_event in events

@@ -358,7 +358,7 @@ def test_imported_buyers_get_later_news_but_tickets_only_on_request(
         assert globe.news() == []
         show.load(numbered(range(2, 3)), "--mail")
         assert globe.only("Your tickets: Hamlet")["To"] == "g2@example.org"
-        show.ask("PATCH", show.path, {"starts_at": "2031-07-01T18:00:00Z"})
+        show.ask("PATCH", show.path, {"starts_at": "2087-07-01T18:00:00Z"})
         assert [message["Subject"] for message in globe.news()] == ["New date: Hamlet"] * 2
         show.load(numbered(range(1, 3)), "--mail")
         assert globe.only("Your tickets: Hamlet")["To"] == "g1@example.org"
@@ -374,10 +374,10 @@ def test_order_commands_take_the_number_that_buyers_quote(cluster: Cluster, tmp_
     show = Show(cluster, tmp_path, listed=False)
     order = show.buy("S-A-1", reference="twice")
     number, typed = order["number"], "#" + order["number"].lower().replace("-", "")
-    for words in (["show", typed], ["give", number, "bob"], ["refund", number, "1.00"],
+    for words in (["show", typed], ["refund", number, "1.00"],
                   ["change", number, '{"holder": {"name": "Bob"}}']):
         assert order["order_id"] in run(*show.command("order", *words))
-    reissued = json.loads(run(*show.command("order", "reissue", number, "--json")))
+    reissued = json.loads(run(*show.command("order", "give", number, "bob", "--json")))
     assert "cancelled" in run(*show.command("order", "cancel", reissued["number"], "--yes"))
     show.buy("S-A-2", reference="twice")
     for word, message in (("twice", "2 orders have"), ("0000-0000", "no order has")):

@@ -142,7 +142,7 @@ def test_the_same_figures_hold_after_a_crash_a_repetition_and_an_unimport(show: 
 HEADERS = ["Remark", "Paid", "Event", "Ticket status", "Date", "Refund", "Guests", "Old seat",
            "Balance", "Total paid", "Discount", "Cancelled", "Devise", "Ω"]
 VALUES = ["", "yes", "no", "paid", "cancelled", "closed", "✓", "Lear", "Tosca", "19:30", "14:00",
-          "2031-01-16", "2031-01-17", "0", "2", "9.00", "-45.00", "B-A-7", "USD", "at the door"]
+          "2087-01-16", "2087-01-17", "0", "2", "9.00", "-45.00", "B-A-7", "USD", "at the door"]
 
 
 @pytest.mark.parametrize("seed", [

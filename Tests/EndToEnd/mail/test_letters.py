@@ -91,12 +91,12 @@ def test_a_holder_without_a_language_gets_the_shops(globe):
 def test_a_moved_show_names_both_dates(globe):
     globe.buy()
     globe.news()
-    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
-    globe.only("New date: Hamlet", "from Thursday, 16 January 2031", "to Tuesday, 1 July 2031")
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2087-07-01T18:00:00Z"})
+    globe.only("New date: Hamlet", "from Thursday, 16 January 2087", "to Tuesday, 1 July 2087")
 
 
 def move(globe, start):
-    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": f"2031-01-{start}:00Z"})
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": f"2087-01-{start}:00Z"})
 
 
 def test_a_corrected_time_zone_is_no_move_even_after_a_restart(late):
@@ -158,7 +158,7 @@ def test_a_zone_that_is_corrected_after_the_start_brings_the_right_hour(late):
     *names, at, number = notice.name.split(".")
     notice.rename(notice.with_name(".".join([*names, str(int(at) - 900_000), number])))
     with late.mailing():
-        late.only("New date: Hamlet", "to Thursday, 16 January 2031 at 19:30")
+        late.only("New date: Hamlet", "to Thursday, 16 January 2087 at 19:30")
 
 
 def test_the_feed_keeps_a_halls_change_through_a_restart(late):
@@ -210,7 +210,7 @@ def test_calendars_follow_a_move_an_exchange_and_a_cancellation(globe):
     globe.act(second, "cancel", refund=0)
     assert not entries_in(globe.only("Your order is cancelled: Hamlet", "no refund", "other order"))
     globe.ask("PATCH", f"/events/{globe.hamlet}",
-              {"starts_at": "2031-07-01T18:00:00Z", "ends_at": "2031-07-01T23:00:00Z"})
+              {"starts_at": "2087-07-01T18:00:00Z", "ends_at": "2087-07-01T23:00:00Z"})
     moved = entries_in(globe.only("New date: Hamlet"))["PUBLISH"]
     assert (moved.start.month, moved.end.hour) == (7, 23)
     new = globe.exchange(order, globe.tosca)
@@ -346,8 +346,8 @@ def test_a_guest_with_a_reservation_hears_of_a_new_date_and_a_cancellation(globe
             "client_reservation_id": name, "seat_ids": [next(globe.seats)]})
         globe.ask("POST", f"/reservations/{hold['hold_id']}/commit", {"paying": paying})
     globe.only("Your reservation: Hamlet")
-    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2031-07-01T18:00:00Z"})
-    message = globe.only("New date: Hamlet", "to Tuesday, 1 July 2031", "stay reserved")
+    globe.ask("PATCH", f"/events/{globe.hamlet}", {"starts_at": "2087-07-01T18:00:00Z"})
+    message = globe.only("New date: Hamlet", "to Tuesday, 1 July 2087", "stay reserved")
     assert message["To"] == "ann@example.org" and "valid" not in text_of(message)
     globe.ask("PATCH", f"/events/{globe.hamlet}", {"status": "cancelled"})
     message = globe.only("The show is cancelled: Hamlet", "nothing to pay")

@@ -32,7 +32,7 @@ def test_a_payout_after_a_handover_is_told_to_the_former_holder_without_the_tick
     order = globe.buy(pay="cash", count=2)
     globe.act(order, "refunds", amount=500)
     globe.news()
-    globe.ask("PATCH", f"/orders/{order['order_id']}", person("bob"))
+    globe.ask("PATCH", f"/orders/{order['order_id']}", person("bob") | {"keep_tickets": True})
     globe.only("Your tickets: Hamlet")
     globe.act(order, "cancel", seat_ids=order["seat_ids"][:1], refund=0)
     assert "paid back" not in text_of(globe.only("Your order has changed: Hamlet"))

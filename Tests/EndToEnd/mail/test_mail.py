@@ -19,18 +19,18 @@ def test_a_buyer_hears_of_everything_in_their_language_and_the_venues_time(post)
         assert tickets["Subject"] == f"Ihre Tickets: {TITLE.strip()}"
         assert tickets["From"].addresses[0].display_name == "Théâtre, Globe"
         for wanted in (f"https://shop.example/#order/{order['order_id']}",
-                       "16. Januar 2031 um 20:30",
+                       "16. Januar 2087 um 20:30",
                        f"Stalls, Reihe A, Platz 1: {order['tickets'][0]['code']}"):
             assert wanted in text_of(tickets)
         entry = next(tickets.iter_attachments()).get_content().replace("\r\n ", "")
-        assert "DTSTART:20310116T193000Z" in entry and "SUMMARY:Œdipe\\, =?utf-8?q?x?=\\;" in entry
+        assert "DTSTART:20870116T193000Z" in entry and "SUMMARY:Œdipe\\, =?utf-8?q?x?=\\;" in entry
         new = post.buy("ann", "de", exchange={"order_id": order["order_id"], "seat_ids": ["S-A-1"]})
         assert new["tickets"][0]["code"] in text_of(post.wait("ann", "Ihre neuen Tickets"))
         post.ask("POST", f"/orders/{new['order_id']}/refunds", {"amount": 550})
         assert "5,50\xa0€" in text_of(post.wait("ann", "Ihre Erstattung"))
         post.ask("PATCH", post.event, {"prices": {"S": 1}})
-        post.ask("PATCH", post.event, {"starts_at": "2031-07-01T18:00:00Z"})
-        assert "1. Juli 2031 um 20:00" in text_of(post.wait("ann", "Neuer Termin"))
+        post.ask("PATCH", post.event, {"starts_at": "2087-07-01T18:00:00Z"})
+        assert "1. Juli 2087 um 20:00" in text_of(post.wait("ann", "Neuer Termin"))
         post.buy("bob")
         post.wait("bob", "Your tickets")
         post.ask("PATCH", post.event, {"status": "cancelled"})
@@ -51,7 +51,8 @@ def test_everybody_whose_tickets_change_hears_of_it(post):
         post.ask("POST", f"{path}/cancel", {"seat_ids": ["S-A-98"], "refund": 0})
         text = text_of(wait_until(lambda: post.of("ann")[1:], "the change")[0])
         assert "seat 99: " in text and "no longer valid:\r\nStalls, row A, seat 98\r" in text
-        post.ask("PATCH", path, {"user_id": "bob", "holder": {"email": "bob@example.org"}})
+        post.ask("PATCH", path, {"user_id": "bob", "keep_tickets": True,
+                                 "holder": {"email": "bob@example.org"}})
         post.wait("bob", "Your tickets")
         post.ask("POST", f"{path}/reissue", {"holder": {"email": "cy@example.org"}})
         post.wait("cy", "Your new tickets")

@@ -17,6 +17,7 @@ from commands import HOLDFAST, PATIENT, PROGRAMS, attempt, require, run
 from holdfast import Client, HoldfastError
 from ports import free_port
 from problems import await_problems, health
+from torn_logs import tear_a_write
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
 RECORD_HEAD_BYTES = 20
@@ -46,14 +47,6 @@ def first_record_after_term(term, segment):
         if kind == 2 and struct.unpack_from("<Q", segment, offset + RECORD_HEAD_BYTES)[0] > term:
             return offset
         offset += -(-(RECORD_HEAD_BYTES + size) // 8) * 8
-
-
-def tear_a_write(folder):
-    """Leaves the beginning of a record at the end of a stopped node's log."""
-    path = max((folder / "wal").glob("*.wal"))
-    segment = path.read_bytes()
-    end = -(-len(segment.rstrip(b"\0")) // 8) * 8
-    path.write_bytes(segment[:end] + b"unfinished write" * 4 + segment[end + 64 :])
 
 
 def set_wait(folder, value):

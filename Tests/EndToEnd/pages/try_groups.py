@@ -56,7 +56,7 @@ class Site:
     def make_shows(self, group, **days):
         hall = self.post("/venues", {"name": f"Hall {group}", "sections": HALL}, group)["venue_id"]
         return [self.post("/events", {
-            "name": name, "venue_id": hall, "starts_at": f"2031-01-{day:02}T19:30:00Z",
+            "name": name, "venue_id": hall, "starts_at": f"2087-01-{day:02}T19:30:00Z",
             "currency": "EUR", "prices": PRICES})["event_id"] for name, day in days.items()]
 
     def sell(self, event, user, seat):
@@ -125,7 +125,7 @@ def test_an_organizer_works_in_the_chosen_group(browser, site, shows):
         page.get_by_label("Group of servers").select_option("1")
         enter(page, Name_of_the_hall="Annex")
         press(page, "Save hall")
-        enter(page, Name="Encore", Starts="2031-03-01T19:30", Stalls="40")
+        enter(page, Name="Encore", Starts="2087-03-01T19:30", Stalls="40")
         press(page, "Save as draft")
         see(page, "This is a draft")
         assert group_of(page.url.partition("#show/")[2][:33]) == 1

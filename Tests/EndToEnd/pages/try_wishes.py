@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from visit import visit
 from waiting_lists import ENTER, JOIN, Show
 
-LATER = "2030-06-01T10:00:00Z"
+LATER = "2086-06-01T10:00:00Z"
 
 
 def save(office, state):
@@ -79,7 +79,7 @@ def test_a_ballots_loser_gets_the_seats_that_the_winner_declines(browser, cluste
                 press(page, ENTER)
                 see(page, "You’re in the ballot")
             one.reload()
-            see(one, re.compile("The draw is on Saturday,? 1 June 2030"))
+            see(one, re.compile("The draw is on Saturday,? 1 June 2086"))
             check_looks(one, "the ballot")
             figure(office, "Waiting", "2")
             look(office, "the organizer's ballot")

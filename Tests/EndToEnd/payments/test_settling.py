@@ -146,7 +146,7 @@ def blocks(page):
 # The manual
 
 def test_each_command_of_the_guide_works_with_the_keys_of_a_new_cluster(tmp_path):
-    first, selections, period, record, free, statuses = blocks(
+    first, selections, period, record, statuses = blocks(
         (MANUAL / "Guides/Reconcile.md").read_text())
     by_provider, *by_shop = selections.splitlines()
     with NewCluster(tmp_path, "--payments", "simulated") as cluster, cluster.running_provider():
@@ -174,7 +174,6 @@ def test_each_command_of_the_guide_works_with_the_keys_of_a_new_cluster(tmp_path
         assert books.type(by_provider, 3).count("\n") == 1
         books.export(STRIPE, "ch_1,40,0,eur,Paid,$")
         assert books.type(by_provider) == books.type(period) == ""
-        books.type(free.replace("46DS-9KQ2", order["number"]))
         books.options = "--provider stripe"
         books.assert_settled(5 * 4000 - 500)
 
@@ -422,9 +421,9 @@ def test_the_runbook_settles_a_disputed_payment_that_was_recorded_twice(books, o
 def test_a_refund_from_the_dashboard_of_holdfasts_provider_is_never_made_due(books):
     order = books.sell_by_card()
     books.export(STRIPE, "ch_1,40,40,eur,Refunded,$")
-    books.follow("this line stays")
-    assert (books.read(order)["status"], books.read(order)["refunded"]) == ("cancelled", 0)
-    assert books.sums() == (4000, 0)
+    books.follow("pay nothing")
+    assert (books.read(order)["status"], books.read(order)["refunded"]) == ("confirmed", 4000)
+    assert books.sums() == (0, 0)
 
 
 @pytest.mark.slow
@@ -647,9 +646,9 @@ def test_a_second_chargeback_needs_a_new_reference(books, sell):
     assert books.sums() == (0, 0)
 
 
-def test_the_commands_show_the_nodes_warnings_about_money(books):
+def test_the_commands_say_what_is_odd_about_money(books):
     order = books.sell()
-    assert f'the recorded reference is "{books.charge}"' in books.type(
-        f"holdfast order paid {order['order_id']} 40 --reference R-1")
+    assert "paid already" in books.type(
+        f"holdfast order paid {order['order_id']} 40 --reference R-1", 1)
     assert "warning: the dispute's amount is above" in books.type(
         f"holdfast order dispute {order['order_id']} {order['payment']['payment_id']} dp_1 lost 50")

@@ -12,7 +12,7 @@ from repairs import HALL, SEATS, TYPES, compare, restore_for_repair
 
 pytestmark = pytest.mark.slow
 
-LATER = "2030-06-01T10:00:00.000Z"
+LATER = "2086-06-01T10:00:00.000Z"
 DRAFT = {"status": "paused", "listed": False}
 WORDS = ["--changes", "feed", "--apply"]
 SHOWS = ["plain", "left", "kept", "spared", "due", "late", "ended", "types", "limit", "moved",
@@ -78,7 +78,7 @@ def play(cluster):
     lost = {}
     for name, client, venue in [("new", admin, venues["plain"]), ("off", admin, venues["plain"]),
                                 ("globe", globe, hall["venue_id"])]:
-        lost[name] = {"name": name, "venue_id": venue, "starts_at": "2031-01-16T19:30:00Z",
+        lost[name] = {"name": name, "venue_id": venue, "starts_at": "2087-01-16T19:30:00Z",
                       "currency": "EUR", "prices": {"*": 4000}}
         shows[name] = client.call("POST", "/events", lost[name], key=name).json["event_id"]
         pay(client, hold(client, shows[name], SEATS[:1]))

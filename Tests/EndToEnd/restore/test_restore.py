@@ -164,7 +164,7 @@ def test_an_early_restore_lists_the_money_and_clears_a_cancellation(shop, tmp_pa
     with following(shop, folder):
         await_backup(shop, folder)
         kept = buy(shop)
-        shop.ask("PATCH", f"/events/{shop.event}", {"cancel_at": "2030-01-01T00:00:00Z"})
+        shop.ask("PATCH", f"/events/{shop.event}", {"cancel_at": "2086-01-01T00:00:00Z"})
         await_backup(shop, folder)
         moment = spans(folder)[0]["until"]
         run(HOLDFAST, "backup", shop.nodes[0], "--to", tmp_path / "file",

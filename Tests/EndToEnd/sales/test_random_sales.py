@@ -227,7 +227,8 @@ class Sale:
         self.admin.reissue(order["order_id"], key=self.new_key())
 
     def hand_over(self, order, seats):
-        user = self.admin.change_order(order["order_id"], user_id=self.new_user())["user_id"]
+        user = self.admin.change_order(
+            order["order_id"], user_id=self.new_user(), keep_tickets=True)["user_id"]
         for seat in seats:
             self.tickets[seat].user = user
 

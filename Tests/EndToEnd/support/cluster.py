@@ -147,6 +147,6 @@ class Cluster:
     ) -> str:
         """Makes a venue of these sections, and an event there. Returns the event's id."""
         venue = self.ask("POST", "/venues", {"name": f"{name} Hall", "sections": sections})
-        event = {"name": name, "venue_id": venue["venue_id"], "starts_at": "2031-01-16T19:30:00Z"}
+        event = {"name": name, "venue_id": venue["venue_id"], "starts_at": "2087-01-16T19:30:00Z"}
         terms = {"currency": "EUR", "prices": prices}
         return str(self.ask("POST", "/events", event | terms | fields)["event_id"])

@@ -4,13 +4,14 @@ import contextlib
 import itertools
 import json
 import re
+import subprocess
 import urllib.error
 import urllib.request
 import uuid
 
 from calls import in_days
 from cluster import PATIENCE_SECONDS, wait_until
-from commands import HOLDFAST, PROGRAMS, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, run, running
 from holdfast import Client
 from ports import reserve_base_port
 
@@ -30,6 +31,7 @@ class NewCluster(contextlib.ExitStack):
         self.output = run(HOLDFAST, "new-cluster", *nodes, "--dir", self.folder, *options)
         self.configs = sorted(self.folder.glob("node-*/holdfast/node.json"))
         self.processes = self.enter_context(contextlib.ExitStack())
+        self.servers = {}
         for config in self.configs:
             run(HOLDFAST, "init", "--new-cluster", "--config", config)
 
@@ -41,14 +43,30 @@ class NewCluster(contextlib.ExitStack):
                 changed, count = re.subn(pattern, text, config.read_text())
                 assert count, pattern
                 config.write_text(changed)
-            log = self.processes.enter_context(config.with_name("node.log").open("a"))
-            self.processes.enter_context(running(HOLDFAST, "serve", "--config", config, stderr=log))
+            self.serve(config)
         for node in self.nodes:
             self.client("admin", node).call("GET", "/readyz")
 
-    def running_provider(self):
-        script = ". node-1/holdfast-payments/settings && exec $0 $ARGUMENTS 2>> payments.log"
-        return running("sh", "-c", script, PROGRAMS / "holdfast-payments", cwd=self.folder)
+    def serve(self, config):
+        log = self.processes.enter_context(config.with_name("node.log").open("a"))
+        self.servers[config] = self.processes.enter_context(
+            running(HOLDFAST, "serve", "--config", config, stderr=log))
+
+    def kill(self, configs):
+        for config in configs:
+            self.servers[config].kill()
+        for config in configs:
+            self.servers[config].wait()
+
+    def running_provider(self, *options):
+        script = '. node-1/holdfast-payments/settings && exec $0 $ARGUMENTS "$@" 2>> payments.log'
+        return running("sh", "-c", script, PROGRAMS / "holdfast-payments", *options,
+                       cwd=self.folder)
+
+    def command(self, *words, holder="admin"):
+        """Runs `holdfast` as a script does, without a terminal."""
+        return attempt(HOLDFAST, *words, "--url", self.nodes[0],
+                       "--key-file", self.folder / f"{holder}-key", stdin=subprocess.DEVNULL)
 
     def key_of(self, holder):
         return (self.folder / f"{holder}-key").read_text().strip()
@@ -62,7 +80,8 @@ class NewCluster(contextlib.ExitStack):
 
     def post(self, holder, path, body, **headers):
         """Makes one attempt, without a client's retries. Returns status, body and headers."""
-        headers["Authorization"] = f"Bearer {self.key_of(holder)}"
+        if holder:
+            headers["Authorization"] = f"Bearer {self.key_of(holder)}"
         headers["Content-Type"] = "application/json"
         request = urllib.request.Request(self.nodes[0] + path, json.dumps(body).encode(), headers)
 
@@ -78,11 +97,12 @@ class NewCluster(contextlib.ExitStack):
 
         return wait_until(answer, "an answer")
 
-    def make_event(self, **fields):
+    def make_event(self, zone=None, **fields):
         """Its seats are S-A-1 to S-A-1000, at 10 euros."""
         admin = self.client("admin")
         rows = [{"id": "A", "seats": {"from": 1, "to": 1000}}]
-        hall = {"name": "Arena", "sections": [{"id": "S", "name": "Stalls", "rows": rows}]}
+        hall = {"name": "Arena", "sections": [{"id": "S", "name": "Stalls", "rows": rows}],
+                "time_zone": zone}
         venue = admin.call("POST", "/venues", hall, key=uuid.uuid4().hex).json
         event = {"name": "Final", "venue_id": venue["venue_id"], "starts_at": in_days(30)}
         event |= {"currency": "EUR", "prices": {"*": 1000}, **fields}
@@ -105,3 +125,11 @@ def hold(cluster, event, seat, ticket=None):
 def commit(cluster, holder, held, headers=None, **fields):
     path = f"/reservations/{held['hold_id']}/commit"
     return cluster.post(holder, path, {"idempotency_key": "pay", **fields}, **(headers or {}))
+
+
+def buy(cluster, event, seat):
+    """Returns an order that was paid with the card `ch_1` in the shop's own checkout."""
+    paid = {"amount": 1000, "currency": "EUR", "method": "card", "reference": "ch_1"}
+    status, order, _ = commit(cluster, "seller", hold(cluster, event, seat), paid=paid)
+    assert status == 200, order
+    return order

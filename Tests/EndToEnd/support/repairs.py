@@ -66,7 +66,9 @@ class Theatre:
         return self.ask("POST", f"/orders/{order['order_id']}/{verb}", body)
 
     def hand_over(self, order, **person):
-        self.ask("PATCH", f"/orders/{order['order_id']}", person or self.guest())
+        person = person or self.guest()
+        consent = {"keep_tickets": True} if "user_id" in person else {}
+        self.ask("PATCH", f"/orders/{order['order_id']}", person | consent)
 
     def pay_out(self, refund, reference=None):
         self.ask("POST", f"/payments/{refund['refund_id']}/refunded",

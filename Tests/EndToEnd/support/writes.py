@@ -121,8 +121,9 @@ class Stage:
         path, order = self.commit(self.hold(), paying={})
         return path, Call("POST", f"/payments/{order['payment_id']}", PAID)
 
-    def overwrite(self, method: str, path: str, field: str, first: object, then: object) -> Story:
-        calls = [Call(method, path, {field: value}) for value in (first, then)]
+    def overwrite(self, method: str, path: str, field: str, first: object, then: object,
+                  **others: object) -> Story:
+        calls = [Call(method, path, {field: value, **others}) for value in (first, then)]
         return Story(calls[0], self.watch(path, field), calls[1])
 
 
@@ -334,7 +335,7 @@ def report_a_chargeback(stage: Stage) -> Story:
 
 @story("PATCH /orders/{id}")
 def hand_an_order_over(stage: Stage) -> Story:
-    return stage.overwrite("PATCH", stage.order()[0], "user_id", "bob", "cy")
+    return stage.overwrite("PATCH", stage.order()[0], "user_id", "bob", "cy", keep_tickets=True)
 
 
 @story("POST /orders/{id}/cancel")

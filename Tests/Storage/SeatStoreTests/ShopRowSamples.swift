@@ -66,5 +66,13 @@ extension RowSample {
             + others(
                 "d1aa91a payment", \.payments, payment(1, order: 1),
                 ["with an added reference": { $0.addedReference = "pi_1" }])
+            + others(
+                "unreleased payment", \.payments, payment(1, order: 1),
+                [
+                    "ending with the show": { $0.endsWithShow = true },
+                    "refused after the show": {
+                        $0.refusedReports = [RefusedReport(reference: "r", cause: .showOver)]
+                    },
+                ])
     }()
 }

@@ -22,6 +22,7 @@ struct CardProvider {
         let made = refunds[payment] ?? []
         switch RefundTerms(refund, settled: call.settledRefunds).step(after: made) {
         case .answer(let found): return .refunded(reference: found.reference)
+        case .review: return .refused(reason: RefundStep.reviewReason)
         case .make(let amount, _):
             let reference = "\(payment)-r\(made.count + 1)"
             let new = ProviderRefund(

@@ -16,7 +16,7 @@ extension HoldfastClient {
             Call("GET", ["events", event, "orders"], query: ["status": status, "q": text]))
     }
 
-    /// Gives an order to another user, or changes its holder.
+    /// Changes an order's holder, reference or metadata.
     public func changeOrder(_ id: String, fields: OrderFields) async throws -> Order {
         try await document(Call("PATCH", ["orders", id], fields))
     }
@@ -34,10 +34,11 @@ extension HoldfastClient {
 
     /// Gives money back without cancelling a seat.
     /// - Parameter paymentID: the payment that the money comes from. Nil takes the newest.
-    public func refund(_ order: String, amount: Int64, paymentID: String? = nil, key: String)
-        async throws -> Order
-    {
-        let body = RefundRequest(amount: amount, paymentID: paymentID)
+    public func refund(
+        _ order: String, amount: Int64, paymentID: String? = nil, paid: PaidRefund? = nil,
+        key: String
+    ) async throws -> Order {
+        let body = RefundRequest(amount: amount, paymentID: paymentID, paid: paid)
         return try await document(Call("POST", ["orders", order, "refunds"], body, key: key))
     }
 

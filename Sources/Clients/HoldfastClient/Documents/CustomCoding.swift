@@ -65,9 +65,10 @@ struct CancellationRequest: Encodable {
 struct RefundRequest: Encodable {
     let amount: Int64
     let paymentID: String?
+    let paid: PaidRefund?
 
     private enum CodingKeys: String, CodingKey {
-        case amount
+        case amount, paid
         case paymentID = "payment_id"
     }
 }

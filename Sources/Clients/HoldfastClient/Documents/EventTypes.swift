@@ -12,7 +12,7 @@ public struct Event: Decodable, Hashable, Sendable {
     public let venueID: String?
     /// The venue's IANA time zone, such as `Europe/Berlin`. Nil if the venue has none.
     public let timeZone: String?
-    /// When the show begins. This doesn't end the sale.
+    /// When the show begins. Latecomers can still buy.
     public let startsAt: Date
     /// When the sale begins. Nil if the event was on sale at once.
     public let onSaleAt: Date?
@@ -25,7 +25,7 @@ public struct Event: Decodable, Hashable, Sendable {
     public let holdSeconds: [String: Int]?
     /// The most seats that a user may hold or have booked. Nil if there is no limit.
     public let maxSeatsPerUser: Int?
-    /// When the sale to the public ends. Nil if no end is set.
+    /// When the sale to the public ends. Nil if it ends with the show.
     public let offSaleAt: Date?
     /// Only `on_sale` allows new holds, and only within the sale's times. While the sale is
     /// `paused` or `ended`, existing holds can be paid. The orders of a `cancelled` event are
@@ -55,6 +55,9 @@ public struct Event: Decodable, Hashable, Sendable {
     public let group: Int?
     /// Up to 32 names for prices. No two have the same price or the same name.
     public let priceCategories: [PriceCategory]?
+    /// How far the venue's clocks were to be ahead of UTC when `starts_at` was set. Show the start
+    /// with it, because a zone's rules can change. Absent if that isn't known.
+    public let utcOffsetSeconds: Int64?
 
     /// A kind of ticket that can be chosen for a seat, such as a child's.
     public struct TicketType: Decodable, Hashable, Sendable {
@@ -102,6 +105,7 @@ public struct Event: Decodable, Hashable, Sendable {
         case imageURL = "image_url"
         case venueAddress = "venue_address"
         case priceCategories = "price_categories"
+        case utcOffsetSeconds = "utc_offset_seconds"
     }
 }
 

@@ -92,6 +92,9 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
     public let userID: String?
     /// That person's name and address, if the order had them.
     public let holder: Holder?
+    /// The user who made the payment, and to whom a provider returns it. Absent if that is
+    /// `user_id`.
+    public let paidBy: String?
     /// The payment whose money goes back. After an exchange or a reissue, it belongs to an earlier
     /// order.
     public let paymentID: String?
@@ -112,6 +115,7 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
         case paymentReference = "payment_reference"
         case payoutReference = "payout_reference"
         case userID = "user_id"
+        case paidBy = "paid_by"
         case paymentID = "payment_id"
         case eventID = "event_id"
         case orderID = "order_id"

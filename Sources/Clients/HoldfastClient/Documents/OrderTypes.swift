@@ -134,6 +134,9 @@ public struct Order: Decodable, Hashable, Sendable {
         public let userID: String?
         /// That person's name and address, if the order had them.
         public let holder: Holder?
+        /// The user who made the payment, and to whom a provider returns it. Absent if that is
+        /// `user_id`.
+        public let paidBy: String?
 
         private enum CodingKeys: String, CodingKey {
             case amount, provider, method, seller, holder
@@ -143,6 +146,7 @@ public struct Order: Decodable, Hashable, Sendable {
             case paymentReference = "payment_reference"
             case payoutReference = "payout_reference"
             case userID = "user_id"
+            case paidBy = "paid_by"
         }
     }
 

@@ -168,8 +168,8 @@ public struct ChangeFields: Encodable, Hashable, Sendable {
 
 /// A change to an order. Each field that you send replaces the old value as a whole.
 public struct OrderFields: Encodable, Hashable, Sendable {
-    /// Hands the order to this user, and removes its `holder` unless you send a new one. Only for
-    /// organizers.
+    /// Files the order under this user, and removes its `holder` unless you send a new one. Another
+    /// user than the present one needs `keep_tickets`. Only for organizers.
     public var user: String?
     /// Your own id for the hold and its order, up to 128 bytes. It is never erased.
     public var reference: FieldChange<String>?
@@ -177,21 +177,27 @@ public struct OrderFields: Encodable, Hashable, Sendable {
     public var metadata: FieldChange<[String: String]>?
     /// The person whom the tickets are for. Anybody who can read the hold or order sees it.
     public var holder: FieldChange<Holder>?
+    /// True accepts that the former user's link and tickets go on working, such as when you merge
+    /// two accounts of one person.
+    public var keepTickets: Bool?
 
     /// Each argument sets the property of the same name.
     public init(
         user: String? = nil, reference: FieldChange<String>? = nil,
-        metadata: FieldChange<[String: String]>? = nil, holder: FieldChange<Holder>? = nil
+        metadata: FieldChange<[String: String]>? = nil, holder: FieldChange<Holder>? = nil,
+        keepTickets: Bool? = nil
     ) {
         self.user = user
         self.reference = reference
         self.metadata = metadata
         self.holder = holder
+        self.keepTickets = keepTickets
     }
 
     private enum CodingKeys: String, CodingKey {
         case reference, metadata, holder
         case user = "user_id"
+        case keepTickets = "keep_tickets"
     }
 }
 
@@ -214,6 +220,20 @@ public struct ReissueFields: Encodable, Hashable, Sendable {
     }
 }
 
+/// How a refund was paid before you recorded it.
+public struct PaidRefund: Encodable, Hashable, Sendable {
+    /// Your word for how you paid. Without it, the payment's method applies.
+    public var method: String?
+    /// Your id for the payout, such as the provider's id of the refund.
+    public var reference: String
+
+    /// Each argument sets the property of the same name.
+    public init(reference: String, method: String? = nil) {
+        self.reference = reference
+        self.method = method
+    }
+}
+
 /// How a hold is paid: with at most one of `payment_token`, `paid` and `paying`.
 public struct PaymentFields: Encodable, Hashable, Sendable {
     /// The token from the provider's form. A card number is refused.
@@ -225,7 +245,8 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
     /// Money that you are about to take. The seats wait for your report. Only for sellers.
     public var paying: Paying?
     /// The amount that the buyer was shown, in minor units. If the hold costs something else,
-    /// nothing is charged, and you get `amount_changed` with the present `amount`.
+    /// nothing is charged, and you get `amount_changed` with the present `amount`. It is required
+    /// with `payment_token` if the hold costs more than when it was made.
     public var expectedAmount: Int64?
     /// Your own id for the hold and its order, up to 128 bytes. It is never erased.
     public var reference: String?

@@ -65,6 +65,10 @@ extension HoldOptionError {
             .invalid("allotment", "is not an allotment of this event")
         case .unknownAllotment: .unprocessable("allotment", "is not an allotment of this event")
         case .wrongCode: Problem(.forbidden, field: "code", "is wrong for this allotment")
+        case .allotmentForSellers:
+            Problem(
+                .forbidden, field: "allotment",
+                "has no code and no opens_at, so it requires a key with role seller")
         case .allotmentClosed: Problem(.notOnSale, "The allotment is closed.")
         case .allotmentWithoutTime: .unprocessable("closes_at", "must be after opens_at")
         case .tooManyAllotments:

@@ -222,7 +222,14 @@ extension EventShard {
     @inline(__always)
     func pool(namedBy command: HoldSeats, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
         guard let key = command.options?.allotment else { return 0 }
-        return try features.allotments[index].row(for: key, level).number
+        let pool = try features.allotments[index].row(for: key, level).number
+        if !command.isBySeller { try checkBuyer(ofPool: pool, ofEvent: index) }
+        return pool
+    }
+
+    /// Throws if only sellers may take the pool's seats.
+    func checkBuyer(ofPool pool: UInt8, ofEvent index: EventIndex) throws(Refusal) {
+        try features.allotments.checkBuyer(ofAllotment: pool, index, level)
     }
 
     /// When the pool's buyers may hold these seats. Nil if they wait for the public's sale.
@@ -330,6 +337,13 @@ extension EventShard {
     /// In an exchange, the seat stays booked, but in another order.
     mutating func didKeep(_ seat: SeatIndex, from former: OrderIndex, to order: OrderIndex) {
         with(\.doors) { $0.passCheckIns(of: seat, from: former, to: order, $1) }
+    }
+
+    /// In an exchange, these seats are given back for others.
+    mutating func didReplace(
+        _ old: [SeatIndex], of former: OrderIndex, by new: [SeatIndex], of order: OrderIndex
+    ) {
+        with(\.doors) { $0.passCheckIns(of: old, from: former, to: new, of: order, $1) }
     }
 
     mutating func didExchange(

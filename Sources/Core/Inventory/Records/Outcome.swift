@@ -42,9 +42,9 @@ package enum Refusal: Error, Hashable, Sendable {
     /// names.
     case seatsUnavailable([SeatConflict], in: Layout)
     /// A seller has reported a payment after its hold ended, and doesn't get the seats again,
-    /// although they may be free. Either the buyer would have more than the event allows, or the
-    /// same report was refused before.
-    case seatsRefused(isOverLimit: Bool)
+    /// although they may be free. The buyer would have more than the event allows, the show is
+    /// over, or the same report was refused before.
+    case seatsRefused(RefusedReport.Cause)
     case idempotencyKeyReused
     case idempotencyInProgress
     case paymentPending

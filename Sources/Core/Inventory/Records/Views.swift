@@ -267,6 +267,8 @@ package struct RefundView: Hashable, Sendable {
     /// The amount without the part that later refunds owe instead. See `RefundRow.renewed`.
     package var netAmount: Int64
     package var payoutMethod: String?
+    /// The `payoutTotal` of its payment. Only set in a call to the provider.
+    package var otherPayouts: Int64 = 0
     package init(
         id: RefundID, payment: PaymentID, provider: String, paymentReference: String,
         amount: Int64, currency: String, status: RefundStatus, isByHand: Bool = false,

@@ -68,6 +68,8 @@ package struct LogClaim: Hashable, Sendable {
 struct LogDoubt: Sendable {
     /// The latest term in which this node can have acknowledged an entry that it has lost.
     let term: Term
+    /// Whether it is certain that none of the lost entries has changed the members.
+    fileprivate let hasAllMemberChanges: Bool
     /// For how long a majority has been heard without a leader.
     fileprivate var waitedTicks: UInt32 = 0
     /// Whether an operator has ended the wait of this outage.
@@ -85,7 +87,10 @@ struct LogDoubt: Sendable {
     /// Once a leader has lasted for this long, the next outage has a wait of its own.
     fileprivate static let lastingLeaderTicks = 200
 
-    init(term: Term) { self.term = term }
+    init(term: Term, hasAllMemberChanges: Bool) {
+        self.term = term
+        self.hasAllMemberChanges = hasAllMemberChanges
+    }
 }
 
 /// What a node stores on disk about its doubt, beside its log.
@@ -106,16 +111,23 @@ extension Raft {
 
     /// Whether this node is in doubt, and hasn't given up waiting for silent members.
     package var awaitsAllLogs: Bool {
-        doubt.map { !$0.isLossAccepted && $0.waitedTicks < configuration.doubtTicks } ?? false
+        guard let doubt else { return false }
+        var isGivenUp = doubt.isLossAccepted
+        // Planted bugs, which only the simulator can switch on.
+        plant(.waitEndsUnasked) { isGivenUp = isGivenUp || doubt.waitedTicks >= 6_000 }
+        plant(.acceptanceIgnored) { isGivenUp = false }
+        return !isGivenUp && doubt.waitedTicks < configuration.doubtTicks
     }
 
-    /// The members that may have this node's lost entries, if no log that it hears is known to.
+    /// The members that may have this node's lost entries, if no log that could win is known to.
     package var awaitedMembers: [NodeID] {
         guard let doubt, awaitsAllLogs, leader == nil else { return [] }
-        let heardLogs = [lastPositionForVoting] + doubt.heard.compactMap { doubt.claims[$0]?.last }
-        guard !heardLogs.contains(where: hasAllLostEntries) else { return [] }
-        return otherMembers(doubt).filter {
-            !doubt.heard.contains($0) || lastAfterDoubtTerm(of: $0, doubt) == nil
+        let candidates = doubt.heard.compactMap { doubt.claims[$0] }.filter(\.standing.canCampaign)
+        let newest = candidates.map(\.last).reduce(lastPositionForVoting, max)
+        guard !hasAllLostEntries(newest) else { return [] }
+        return otherMembers(doubt).filter { member in
+            !doubt.heard.contains(member)
+                || lastAfterDoubtTerm(of: member, doubt).map { $0 > newest } ?? true
         }
     }
 
@@ -230,7 +242,6 @@ extension Raft {
         doubt.formerLeadersEnd.map { $0 <= last } ?? false
     }
 
-    /// Learners count too, because this node may have lost the entry that promoted them.
     private func isAtLeastAsNewAsAllVoters(_ last: LogPosition, _ doubt: LogDoubt) -> Bool {
         otherMembers(doubt).allSatisfy { member in
             lastAfterDoubtTerm(of: member, doubt).map { $0 <= last } ?? false
@@ -248,8 +259,15 @@ extension Raft {
         return claim.standing.term > latest ? claim.last : nil
     }
 
+    /// Learners count too, because this node may have lost the entry that promoted them. If it
+    /// hasn't, no learner's copy has helped to commit its lost entries. It then only considers the
+    /// learners that have claimed to have entries.
     private func otherMembers(_ doubt: LogDoubt) -> [NodeID] {
-        (doubt.newerMembers?.instances.map(\.node) ?? voterSets.members).filter { $0 != id }
+        if let newer = doubt.newerMembers { return newer.instances.map(\.node).filter { $0 != id } }
+        return voterSets.members.filter { member in
+            let mayHaveVoted = voterSets.isVoter(member) || !doubt.hasAllMemberChanges
+            return member != id && (mayHaveVoted || doubt.claims[member]?.last ?? .zero > .zero)
+        }
     }
 
     /// A wiped member isn't current. It can't speak for its former disk, which may still exist.

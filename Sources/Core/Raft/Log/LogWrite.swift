@@ -57,6 +57,8 @@ package struct RestoredLog: Sendable {
     /// the first entry, because the entries then name the members.
     package var membership: ClusterMembership?
     package var marks = DoubtMarks()
+    /// Whether the log is known to have every change of the members that it has ever synced.
+    package var hasAllMemberChanges = false
 
     /// The newest entry, or `terms.base` if there is none.
     package var last: LogPosition { terms.last }

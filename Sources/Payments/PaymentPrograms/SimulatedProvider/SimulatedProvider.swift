@@ -159,6 +159,7 @@ struct SimulatedProvider<Store: Disk> {
         // still missing. `part` is above 0 if the book already has a refund with this id.
         switch terms.step(after: book.refunds(of: terms.paymentReference).map(\.visible)) {
         case .answer(let refund): return .refund(refund)
+        case .review: throw ProviderProblem(.unprocessableContent, RefundStep.reviewReason)
         case .make(let amount, let part):
             var made = try make(
                 ProviderRefund(

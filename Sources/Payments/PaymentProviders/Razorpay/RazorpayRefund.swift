@@ -104,6 +104,7 @@ struct RazorpayRefund: Conversation {
         case .answer(var refund):
             refund.amount = terms.amount
             return .end(.refund(refund))
+        case .review: return .problem(.refused, RefundStep.reviewReason)
         case .make(let amount, let part):
             // If nothing is left, the buyer is fully refunded. They may have paid less with an
             // offer, or a person may have refunded them in Razorpay's dashboard.

@@ -77,6 +77,7 @@ struct StripeRefund: Conversation {
             guard let refunds = Self.refunds(value) else { return .unreadable }
             switch terms.step(after: refunds.map { $0.refund() }) {
             case .answer(let refund): return .end(.refund(refund))
+            case .review: return .problem(.refused, RefundStep.reviewReason)
             case .make(let amount, let part):
                 missing = (amount, part)
                 return create(terms)

@@ -21,6 +21,7 @@ struct HealthChecks {
     /// stays set until the node restarts, even if the file is back.
     var fileLoss: FileLoss?
     fileprivate var findings = FindingTimes()
+    fileprivate var hours = HourCheck()
     fileprivate var sharedAt = MonotonicTime.zero
     /// When a check last found no leader.
     fileprivate var leaderlessAt: MonotonicTime?
@@ -66,6 +67,9 @@ extension Node {
                 members, awaited: awaited, wiped: awaited.filter { core.wasHeard($0) },
                 seenBy: core.raft.id, leader: core.raft.leader, at: now.monotonic)
             + findingsOfRefunds() + findingsOfEventsInPast()
+            + checks.hours.findings(about: totals.meantStarts, at: now.monotonic) {
+                core.inventory.venue($0)?.content
+            }
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
             checks.findings.incidents(among: findings, at: now))

@@ -47,10 +47,11 @@ struct NodeAssembly {
         do { loop = try EventLoop(wakeup: mailboxes.wakeup) } catch { throw .system(error) }
         loop.wallLead = devClock?.lead ?? .zero
         var random = random
-        let core = NodeCore(
+        var core = NodeCore(
             recovered.identity.adapt(configuration.core),
             inventory: recovered.inventory, log: recovered.restored, calls: recovered.calls,
             random: PRNG(seed: random.next()), at: loop.instant)
+        core.zoneOffsetSeconds = { zone, time in LocalTime.all([time], in: zone)?[0].offsetSeconds }
         let node = Node(
             of: configuration.clusterID, loop: loop, core: core, logger: logger,
             metrics: shared.metrics, mailboxes: mailboxes,

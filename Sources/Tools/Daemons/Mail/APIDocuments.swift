@@ -2,6 +2,7 @@ import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
+import SystemIO
 
 // The API's JSON documents, decoded as far as the mail daemon needs them. A missing member becomes
 // nil, false, 0 or an empty list. The API leaves out a flag that is false, so the flags here test
@@ -153,6 +154,8 @@ struct APIWish {
 
 struct APIEvent {
     let id, zone: String?
+    /// The offset with which the start was meant, as a zone.
+    let meantZone: String?
     let name, venue: String
     let start: WallTime
     let end: WallTime?
@@ -168,6 +171,7 @@ struct APIEvent {
         }
         id = event["event_id"]?.text
         zone = event["time_zone"]?.text
+        meantZone = event["utc_offset_seconds"]?.integer.flatMap(LocalTime.fixedZone)
         name = event.line("name") ?? ""
         self.venue = venue
         (self.start, end) = (start, event.time("ends_at"))

@@ -3,6 +3,7 @@ import HTTPConnections
 import HTTPProtocol
 import Inventory
 import Primitives
+import SystemIO
 
 /// Reads from the cluster what the mail daemon needs to write a letter: the order, the orders that
 /// exchanges link it to, and their shows. The result is the `Facts` for one job (a letter that is

@@ -64,8 +64,7 @@ package enum MailCommand {
         }
         var daemon = try MailDaemon(arguments, sender, Languages(pages))
         exitOnStopSignals()
-        // Reading this sets the variable `TZ`, which is safe only before other threads start.
-        _ = LocalTime.machineZone
+        LocalTime.prepareForThreads()
         daemon.reader.reportOtherGroups()
         try daemon.health.reportWhileRunning { try daemon.run() }
         return ExitCode.success

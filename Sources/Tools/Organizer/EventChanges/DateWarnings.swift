@@ -64,14 +64,16 @@ struct DateWarnings {
         let start = typed("--starts") ?? former
         let end = arguments.hasAny(["--ends"]) ? typed("--ends") : event.endsAt?.wallTime
         var warnings = pastTimes
-        for (option, current, warning) in [
-            ("--ends", event.endsAt, "the show still ends"),
-            ("--off-sale", event.offSaleAt, "sales still close"),
-        ] where start != former && !arguments.hasAny([option]) {
-            guard let time = current?.wallTime else { continue }
+        if start != former, let time = event.offSaleAt?.wallTime, !arguments.hasAny(["--off-sale"])
+        {
+            throw CommandError(
+                "sales close at \(time.text), so --starts needs --off-sale. To move that, too, "
+                    + "use --off-sale \((time + (start - former)).text)")
+        }
+        if start != former, let time = end, !arguments.hasAny(["--ends"]) {
             warnings.append(
-                "\(warning) at \(time.text). To move that, too, use "
-                    + "\(option) \((time + (start - former)).text)")
+                "the show still ends at \(time.text). To move that, too, use "
+                    + "--ends \((time + (start - former)).text)")
         }
         return warnings
             + overlappingEvents(in: venue, from: start, to: end) { $0 == id }

@@ -31,7 +31,7 @@ final class EventTimes {
         guard times.count == 1, let time = times.first else {
             let fate = times.isEmpty ? "is skipped" : "comes twice"
             let reason =
-                localTime(reading, in: zone) == nil
+                LocalTime.all([reading], in: zone) == nil
                 ? "needs the zone \(zone), which this machine doesn't know"
                 : "\(fate) when the clocks change in \(zone)"
             throw CommandError("\(option) \(text) \(reason); add an offset such as +01:00")
@@ -68,11 +68,7 @@ final class EventTimes {
     /// twice, so this tries the offsets of the day before and of the day after.
     private static func times(reading: WallTime, in zone: String) -> Set<WallTime> {
         func offset(at time: WallTime) -> Milliseconds? {
-            let minute = WallTime(time.rawValue - time.rawValue % 60_000)
-            guard let text = localTime(minute, in: zone),
-                let shown = clockReading(text.prefix("2027-01-16 19:30".count))
-            else { return nil }
-            return shown - minute
+            LocalTime.all([time], in: zone).map { .seconds($0[0].offsetSeconds) }
         }
         let offsets = [-86_400, 86_400].compactMap { offset(at: reading + .seconds($0)) }
         let candidates = offsets.map { WallTime(reading.rawValue - $0.rawValue) }

@@ -317,7 +317,10 @@ struct OrderImport {
             // A handover removes the holder unless the request repeats it.
             return (
                 booked.id,
-                .fields(["user_id": .string(user), "holder": booked.holder.details?.json])
+                .fields([
+                    "user_id": .string(user), "holder": booked.holder.details?.json,
+                    "keep_tickets": .boolean(true),
+                ])
             )
         }
         for (index, order) in due.enumerated() {

@@ -6,11 +6,15 @@ import Primitives
 
 extension EventRow {
     /// Whether the organizer allows no holds at `time`. The end of the sale doesn't stop sellers.
-    func isClosed(at time: WallTime, toSellers: Bool = false) -> Bool {
-        guard let terms else { return false }
-        guard terms.status == .onSale else { return true }
-        guard !toSellers, let offSaleAt = terms.offSaleAt else { return false }
-        return offSaleAt <= time
+    func isClosed(at time: WallTime, _ level: FeatureLevel, toSellers: Bool = false) -> Bool {
+        guard terms?.status ?? .onSale == .onSale else { return true }
+        return !toSellers && saleEnd(level).map { $0 <= time } == true
+    }
+
+    /// From level 16 on, a sale without an end of its own ends with its show.
+    func saleEnd(_ level: FeatureLevel) -> WallTime? {
+        let showEnd = content.endsAt ?? content.startsAt + .seconds(6 * 3_600)
+        return terms?.offSaleAt ?? (level >= .v16 ? showEnd : nil)
     }
 
     /// The seat's price in the event's list when the hold was made.

@@ -37,6 +37,13 @@ struct EntryFacts {
     var blocksSeats = false
     /// The ages at which commands archive events.
     var archiveAges: [EventID: Milliseconds] = [:]
+    /// Events for which a command says when their sale ends.
+    var namesSaleEnd: Set<EventID> = []
+    /// The payments that a command begins, or reports as paid, with the amount that it expects.
+    var withExpectedAmount: Set<PaymentID> = []
+    /// Whether the entry has goodwill refunds, and all of them are recorded as paid.
+    var hasOnlyPaidGoodwill: Bool?
+    var level = FeatureLevel.current
     var wishing = WishFacts()
     /// Nil if the venue isn't known.
     var layout: (VenueID) -> Layout? = { _ in nil }
@@ -57,7 +64,9 @@ extension EntryFacts {
     init(_ commands: [Command], _ inventory: Inventory) {
         wishing = WishFacts(commands, inventory)
         layout = { inventory.venue($0)?.layout }
+        level = inventory.appliedLevel
         for logged in commands {
+            if case .shard(_, let command) = logged.unattributed { recordConsent(in: command) }
             switch logged.unattributed {
             case .shard(_, .observePayment(let report)): observed.append(report)
             case .shard(_, .settlePayment(let report)): settled.append(report)
@@ -98,6 +107,22 @@ extension EntryFacts {
                 }
             case .shard, .system, .attributed: break
             }
+        }
+    }
+
+    /// Records the optional fields that lift a safe default.
+    private mutating func recordConsent(in command: ShardCommand) {
+        if case .amendEvent(let change) = command {
+            if change.offSaleAt != nil { namesSaleEnd.insert(change.event) }
+            if change.startsAt != nil || change.endsAt != nil || change.offSaleAt != nil {
+                reopened.insert(change.event)
+            }
+        } else if case .beginPayment(let payment) = command, payment.expectedAmount != nil {
+            withExpectedAmount.insert(payment.payment)
+        } else if case .settlePayment(let report) = command, report.expectedAmount != nil {
+            withExpectedAmount.insert(report.payment)
+        } else if case .correctOrder(let correction) = command, case .refund = correction.action {
+            hasOnlyPaidGoodwill = hasOnlyPaidGoodwill != false && correction.paid != nil
         }
     }
 }

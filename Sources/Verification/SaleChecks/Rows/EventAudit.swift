@@ -47,6 +47,11 @@ extension EventRow {
         {
             flaws.append("doesn't remember that it was moved at \(clock)")
         }
+        if facts.level >= .v16, content.startsAt != before.content.startsAt,
+            before.terms?.offSaleAt != nil, !facts.namesSaleEnd.contains(content.event)
+        {
+            flaws.append("has moved, and nobody has said when its sale ends")
+        }
         if before.archivedAt == nil, archivedAt != nil, let changedAt,
             clock - changedAt < facts.archiveAges[content.event] ?? .zero
         {

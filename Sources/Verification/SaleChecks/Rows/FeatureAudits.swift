@@ -32,7 +32,7 @@ struct FeatureAudits {
     ) -> [Violation] {
         [
             queues.take(delta, rows.events, changed, holds, facts, terms),
-            doors.take(delta.changes),
+            doors.take(delta.changes, facts, terms),
             wishes.take(delta, rows, holds, facts),
         ].flatMap { (found: [Violation]) in found }
     }
@@ -41,13 +41,42 @@ struct FeatureAudits {
     func unfinished(at clock: WallTime) -> [Violation] { wishes.unfinished(at: clock) }
 }
 
-/// Checks the check-ins at the door: a ticket admits one guest at a time, and no guest's record
-/// disappears.
+/// Checks the check-ins at the door: a ticket admits one guest at a time, also after an exchange,
+/// and no guest's record disappears.
 struct DoorAudit {
     /// By event number and seat.
     private var rows: [[UInt32]: CheckInRow] = [:]
+    /// The numbers of the orders that were booked.
+    private var booked: Set<UInt64> = []
 
-    mutating func take(_ changes: RowChanges) -> [Violation] {
+    mutating func take(_ changes: RowChanges, _ facts: EntryFacts, _ terms: TermsAudit)
+        -> [Violation]
+    {
+        // For each new exchange, how many of the tickets that it gives back were used.
+        let exchanges = changes.orders.compactMap { order -> (OrderRow, Int)? in
+            guard order.confirmedAt != nil, booked.insert(order.number).inserted,
+                facts.level >= .v16, let hold = terms.holds[order.holdNumber]
+            else { return nil }
+            let leaving = hold.exchangedSeats.filter { !order.seats.contains($0) }
+            let arriving = order.seats.count { !hold.exchangedSeats.contains($0) }
+            let used = usedCount(leaving, ofOrder: hold.exchangedOrder, order.eventNumber)
+            return (order, min(used, arriving))
+        }
+        return take(changes)
+            + exchanges.compactMap { order, used in
+                usedCount(order.seats, ofOrder: order.number, order.eventNumber) >= used
+                    ? nil : Violation(.oneGuestATicket, "\(order) replaces \(used) used tickets")
+            }
+    }
+
+    private func usedCount(_ seats: [SeatIndex], ofOrder number: UInt64, _ event: UInt32) -> Int {
+        seats.count { seat in
+            let row = rows[[event, seat.rawValue]]
+            return row?.orderNumber == number && row?.checkIns.contains { $0.scanID != "" } == true
+        }
+    }
+
+    private mutating func take(_ changes: RowChanges) -> [Violation] {
         changes.features.checkIns.compactMap { row in
             let former = rows.updateValue(row, forKey: [row.eventNumber, row.seat.rawValue])
             // The guest who was inside before, if the seat still belongs to the same order.

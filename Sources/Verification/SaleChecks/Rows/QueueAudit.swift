@@ -130,7 +130,7 @@ struct QueueAudit {
             let isNew = rooms[row.eventNumber].map { $0.served < row.first } ?? false
             // A closed event must admit nobody, unless this same entry has changed it.
             let isClosed =
-                events[row.eventNumber]?.isClosed(at: clock) == true
+                events[row.eventNumber]?.isClosed(at: clock, facts.level) == true
                 && changed[row.eventNumber]?.at != clock
             if isNew, isClosed {
                 violations.append(Violation(.closedToAll, "\(row) at \(clock.rawValue)"))

@@ -5,6 +5,7 @@ package import Primitives
 /// `ShardAudit` for each shard, and itself checks what spans shards or needs the inventory's sums.
 package struct SaleAudit {
     private var shards: [ShardAudit]
+    private var priceRises: [ShardID: PriceRiseAudit] = [:]
     private var exchanges = ExchangeAudit()
     /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
@@ -37,6 +38,14 @@ package struct SaleAudit {
             guard let slot = inventory.shards.firstIndex(of: delta.shard), slot < shards.count
             else { continue }
             violations += shards[slot].take(delta, facts)
+            violations += priceRises[delta.shard, default: PriceRiseAudit()]
+                .take(delta.changes, facts)
+            for refund in delta.changes.refunds
+            where facts.hasOnlyPaidGoodwill == true && !refunds.contains(refund.id)
+                && refund.reason == RefundReason.goodwill.rawValue && refund.status == .due
+            {
+                violations.append(Violation(.paidOnce, "\(refund) was paid, and is due"))
+            }
             for order in delta.changes.orders {
                 guard let money = inventory.money(of: order.id), !money.isBalanced else { continue }
                 violations.append(Violation(.moneyBalances, "order \(order.number) has \(money)"))
@@ -95,6 +104,22 @@ package struct SaleAudit {
         else { return false }
         if let expected = report.expectedAmount,
             expected != payment.amount || facts.amendedBySellers.contains(payment.hold)
+        {
+            return true
+        }
+        // A pay-later order that has become dearer needs an expected amount.
+        if report.expectedAmount == nil,
+            facts.amendedBySellers.contains(payment.hold)
+                || priceRises[payment.id.shard]?.mayHaveRisen(payment.hold, to: payment.amount)
+                    == true,
+            order.payments.contains(where: { $0.id == payment.id && $0.isPayLater })
+        {
+            return true
+        }
+        // Money after the show is refused if its timed lock has ended, which an entry may record
+        // only later.
+        if payment.deadlineRule == .free, payment.deadline <= inventory.clock,
+            order.event.content.event.endsAt.map({ $0 <= inventory.clock }) == true
         {
             return true
         }

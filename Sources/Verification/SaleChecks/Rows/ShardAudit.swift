@@ -62,7 +62,7 @@ package struct ShardAudit {
             violations += row.cancellationFlaws(after: events[row.number], at: delta.clock, facts)
             violations += row.dateFlaws(after: events[row.number], at: delta.clock, facts)
         }
-        recordEventChanges(changes, at: delta.clock)
+        recordEventChanges(changes, at: delta.clock, facts.level)
         checkRevisions(changes)
         for row in changes.events where row.number > lastEvent {
             lastEvent = row.number
@@ -244,7 +244,9 @@ package struct ShardAudit {
 
     // MARK: the organizer's terms
 
-    private mutating func recordEventChanges(_ changes: RowChanges, at clock: WallTime) {
+    private mutating func recordEventChanges(
+        _ changes: RowChanges, at clock: WallTime, _ level: FeatureLevel
+    ) {
         for row in changes.events {
             guard let terms = row.terms else { continue }
             let before = events[row.number]
@@ -252,7 +254,7 @@ package struct ShardAudit {
                 !(before?.terms?.status.isOver ?? false) || terms.status.isOver, .termsOfSale,
                 "event \(row.number) is \(terms.status) after \(before as Any)")
             guard terms.revision != before?.terms?.revision else { continue }
-            changedEvents[row.number] = (clock, before?.isClosed(at: clock) ?? false)
+            changedEvents[row.number] = (clock, before?.isClosed(at: clock, level) ?? false)
         }
     }
 
@@ -298,11 +300,10 @@ package struct ShardAudit {
     private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ facts: EntryFacts) {
         let hasPaymentReport = facts.hasPaymentReports
         let isBySeller = facts.requestedBySellers.contains(new.id)
-        guard let event = events[new.eventNumber]?.content else { return }
-        let change = changedEvents[new.eventNumber]
+        guard let row = events[new.eventNumber] else { return }
+        let (event, change) = (row.content, changedEvents[new.eventNumber])
         // One entry may contain both the hold and a later change by the organizer.
-        let isClosed =
-            events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isBySeller) ?? false
+        let isClosed = row.isClosed(at: new.createdAt, facts.level, toSellers: isBySeller)
         let mayHaveBeenOpen =
             change?.wasClosed == false || isBySeller || facts.reopened.contains(event.event)
         expect(

@@ -86,6 +86,11 @@ struct TermsAudit {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
         allotments.check(hold, holds[hold.number], options?.allotment, expect)
+        if facts.level >= .v16, !facts.requestedBySellers.contains(hold.id),
+            options?.allotment != nil, let pool = holds[hold.number]?.pool
+        {
+            expect(allotments.haveOwnAccess([], to: hold, pool), "its allotment is for sellers")
+        }
         // Unless the request may hand seats to another user, an exchange must be by the old order's
         // holder.
         if options?.exchange?.changesHands == false {

@@ -303,6 +303,16 @@ package struct AnswerCheck {
                 paidOut.insert(refund.id)
                 amountsPaidOut[refund.payment, default: 0] += refund.amount
             }
+            if case .shard(_, .correctOrder(let correction)) = command, correction.paid != nil,
+                case .order(let order, .first) = outcome
+            {
+                for refund in order.payments.flatMap({ inventory.refunds(ofPayment: $0.id) })
+                where refund.reference == correction.paid?.reference
+                    && paidOut.insert(refund.id).inserted
+                {
+                    amountsPaidOut[refund.payment, default: 0] += refund.amount
+                }
+            }
             if case .payment(let payment, .first) = outcome, case .shard(_, .beginPayment) = command
             {
                 begun.append(payment.id)

@@ -21,6 +21,10 @@ package struct ChargeAudit {
             else { continue }
             violate("\(id.text) succeeded, and the provider knows no such payment")
         }
+        for id in provider.refundedAfterDashboard
+        where log.amountPaidOut(of: id) < provider.dashboardRefunds[id] ?? 0 {
+            violations.append(Violation(.paidOnce, "\(id.text) was refunded in the dashboard, too"))
+        }
         var kept: [OrderID: Int64] = [:]
         var unchecked: Set<OrderID> = []
         var orders: [OrderID: OrderView] = [:]

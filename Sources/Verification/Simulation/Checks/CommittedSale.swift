@@ -66,6 +66,7 @@ package struct CommittedSale {
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
         books?.lateMoney.now = batch.stamp
+        books?.lateMoney.level = batch.featureLevel
         for command in batch.commands {
             // The books apply the command themselves. The result is nil if there are no books.
             if books?.apply(command, to: &inventory, in: entry.index) == nil {

@@ -75,6 +75,7 @@ final class NodeProcess {
     var voterSets: VoterSets { state.raft.voterSets }
     var hasCommittedInTerm: Bool { state.raft.hasCommittedInTerm }
     var isInDoubt: Bool { state.raft.isInDoubt }
+    var awaitsMembers: Bool { !state.raft.awaitedMembers.isEmpty }
 
     func term(at index: LogIndex) -> Term? { Self.term(at: index, &state) }
 

@@ -183,9 +183,13 @@ struct Books {
             settle(new.id, inventory, refunding: amount)
         case (.settlePayment(let report), .order(let order, .first)):
             if report.isPaid { check(report, for: order) }
-            let reported = report.refundsIfUnused == true ? report.payment : nil
-            settle(order.id, inventory, cashier: key, reported: reported)
-        case (.bookPaid, .order(let order, .first)): settle(order.id, inventory, cashier: key)
+            let isPlain = report.refundsIfUnused != true
+            let isSecondCharge = report.isPaid && payments[report.payment] != nil
+            let reported = isPlain && !isSecondCharge ? nil : report.payment
+            settle(order.id, inventory, cashier: key, reported: reported, isPlain: isPlain)
+        case (.bookPaid, .order(let order, .first)):
+            let first = order.payments.first { payments[$0.id] != nil && !$0.isSurplus }
+            settle(order.id, inventory, cashier: key, reported: first?.id, isPlain: true)
         case (_, .order(let order, .first)): settle(order.id, inventory)
         case (_, .payment(let payment, .first)): settle(payment.order, inventory)
         case (.moveStep(let step), .done): take(step, inventory)
@@ -271,11 +275,13 @@ struct Books {
     /// Books the order's new payments, and the change in what its seats are worth.
     /// - Parameters:
     ///   - refund: the amount that a seller has chosen to give back.
-    ///   - reported: the payment that a seller's report with `refundsIfUnused` names.
+    ///   - reported: the payment that a seller's report names, if it may be a second charge.
+    ///   - isPlain: whether that report lacks `refundsIfUnused`, so that a person must review it.
     ///   - credit: the amount that stays for seats of another event.
     private mutating func settle(
         _ id: OrderID, _ inventory: Inventory, refunding refund: Int64? = nil,
-        cashier: String? = nil, reported: PaymentID? = nil, keeping credit: Int64 = 0
+        cashier: String? = nil, reported: PaymentID? = nil, isPlain: Bool = false,
+        keeping credit: Int64 = 0
     ) {
         guard let order = inventory.order(id) else { return }
         open(order)
@@ -285,7 +291,7 @@ struct Books {
         }
         let firstID = reported.flatMap { payments[$0] == nil ? booking?.id : $0 }
         let first = order.payments.first { $0.id == firstID && payments[$0.id] != nil }
-        let paid = receivePayments(of: order, cashier: cashier, after: first)
+        let paid = receivePayments(of: order, cashier: cashier, after: first, isPlain: isPlain)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
         // The money that the order no longer needs: new payments plus the fall in its worth. It is
         // negative if an exchange's new seats cost more than was paid for them.
@@ -339,7 +345,7 @@ struct Books {
     /// Records the order's new successful payments, and returns their sum. A payment by the
     /// provider `moved` is skipped, because it only represents money in another event's order.
     private mutating func receivePayments(
-        of order: OrderView, cashier: String?, after first: PaymentView?
+        of order: OrderView, cashier: String?, after first: PaymentView?, isPlain: Bool
     ) -> Int64 {
         let new = order.payments.filter {
             $0.status == .succeeded && payments[$0.id] == nil && $0.provider != PaymentRow.moved
@@ -351,7 +357,9 @@ struct Books {
                 reporter: cashier,
                 lackedReference: payment.provider == PaymentRow.external
                     && payment.reference.isEmpty,
-                needsReview: first.flatMap { needsReview(after: $0, reportedBy: cashier) })
+                needsReview: first.flatMap {
+                    isPlain ? true : needsReview(after: $0, reportedBy: cashier)
+                })
             chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
         }
         return new.reduce(0) { $0 + $1.amount }

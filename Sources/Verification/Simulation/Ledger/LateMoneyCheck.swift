@@ -14,8 +14,11 @@ struct LateMoneyCheck {
         let wereSeatsFree: Bool
     }
 
-    /// The time of the current entry.
+    /// The time and the level of the current entry.
     var now = WallTime.zero
+    var level = FeatureLevel.current
+    /// The payments whose lock has a time limit, and began at level 16 or later.
+    private var timedLocks: Set<PaymentID> = []
     /// The shows whose start was moved, and whether each was paused before that start. The others
     /// aren't judged, because their new date may count as mistyped.
     private var isPostponed: [EventID: Bool] = [:]
@@ -54,6 +57,11 @@ struct LateMoneyCheck {
         {
             isPostponed[change.event] = change.status == .paused && now < start
         }
+        if case .beginPayment(let lock) = command, case .payment(_, .first) = outcome,
+            lock.deadlineRule == .free, level >= .v16
+        {
+            timedLocks.insert(lock.payment)
+        }
         guard let before, let order = inventory.order(before.order.id) else { return [] }
         if case .observeRefund = command {
             guard case .paidOut(_, .first) = outcome else { return [] }
@@ -68,7 +76,7 @@ struct LateMoneyCheck {
         let isRefundable = report.refundsIfUnused == true && before.payment.amount > 0
         guard case .order = outcome else { return [] }
         return flaws(ofLateMoney: before, order, isRefundable: isRefundable, inventory)
-            + (isRefundable ? flaws(ofCharge: report, after: before, order) : [])
+            + flaws(ofCharge: report, after: before, order)
     }
 
     private func flaws(
@@ -81,8 +89,15 @@ struct LateMoneyCheck {
             payment.status.isOpen && (payment.deadlineRule != .free || now < payment.deadline)
         let hasEnded = isPostponed == nil && show.event.endsAt.map { $0 <= now } == true
         let isCancelled = show.status == .cancelled
+        let isSellers = payment.provider == PaymentRow.external
+        let isTooLate =
+            if isRefundable {
+                (!isLocked || isSellers && level >= .v16) && hasEnded || !isLocked && isCancelled
+            } else {
+                timedLocks.contains(payment.id) && !isLocked && hasEnded && !isCancelled
+            }
         let isWrong =
-            if isRefundable, !isLocked, hasEnded || isCancelled {
+            if isTooLate {
                 before.order.confirmedAt == nil && order.confirmedAt != nil
             } else {
                 // In a show that has an end, all other money must still get seats that are free.
@@ -95,16 +110,18 @@ struct LateMoneyCheck {
         return isWrong ? [Violation(.pastShowsUnsold, what)] : []
     }
 
-    /// Checks which payment gets a new charge, if the reported one had money without a reference.
-    /// `Books` checks what the refund of a second charge waits for.
+    /// Checks which payment gets a new charge, if the reported one had its money already. `Books`
+    /// checks what the refund of a second charge waits for.
     private func flaws(ofCharge report: SettlePayment, after before: Before, _ order: OrderView)
         -> [Violation]
     {
         let paid = before.order.payments.filter { $0.status == .succeeded }
-        guard let first = paid.first(where: { $0.id == report.payment }), first.reference.isEmpty,
+        guard let first = paid.first(where: { $0.id == report.payment }), first.amount > 0,
+            report.refundsIfUnused == true || level >= .v16, !report.reference.isEmpty,
             !paid.contains(where: { $0.reference == report.reference })
         else { return [] }
-        let isSameMoney = first.method != "cash" && first.method == report.method
+        let isSameMoney =
+            first.reference.isEmpty && first.method != "cash" && first.method == report.method
         let named = order.payments.filter {
             $0.status == .succeeded && $0.reference == report.reference
         }

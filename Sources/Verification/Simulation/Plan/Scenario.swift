@@ -24,6 +24,8 @@ package struct Scenario: Sendable {
     var hasWrongClockAtLosses = false
     /// Whether the run ends with damage to the last records of a log.
     var tearsLog = false
+    /// Whether `doubt_wait_seconds` ends the wait after that outage, instead of an operator.
+    var limitsDoubt = false
     /// Whether the run ends with machines that boot with wrong clocks.
     var hasUnevenBoots = false
 
@@ -283,6 +285,8 @@ package struct ClientLoad: Hashable, Sendable {
     var hasBackOffice = false
     /// Whether the agency gives money back from a payment that it names.
     var namesPayments = false
+    /// Whether staff refund money in the provider's dashboard.
+    var usesDashboard = false
     /// Whether an organizer gives single seats and runs their own prices.
     var pricesSeats = false
     var setsMinimums = false

@@ -21,8 +21,9 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
-    case hostedCheckout, lateMoney, namedPayments, seatPrices, lowestPrices
-    case tornLog, monotonicJumps, unevenBoots, lateFrames, mixedClocks, tearsDuringSale
+    case hostedCheckout, lateMoney, namedPayments, dashboard, seatPrices, lowestPrices
+    case tornLog, limitedDoubt, monotonicJumps, unevenBoots, lateFrames, mixedClocks,
+        tearsDuringSale
     case calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
 
@@ -57,11 +58,13 @@ package enum Variant: String, CaseIterable, Sendable {
             ]
         case .namedPayments:
             [Remainders(1_280...2_047, modulo: 2_048), Remainders([58, 74, 98], modulo: 128)]
+        case .dashboard: [Remainders([45], modulo: 64)]
         case .seatPrices:
             [Remainders(1_824...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .lowestPrices:
             [Remainders(1_888...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .tornLog: [Remainders([1], modulo: 16)]
+        case .limitedDoubt: [Remainders([1], modulo: 32)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
         case .unevenBoots: [Remainders([12], modulo: 16)]
         case .lateFrames: [Remainders([16, 43, 57], modulo: 64)]
@@ -147,9 +150,11 @@ extension Scenario {
             clientLoad.hasHostedCheckout = true
         case .lateMoney: addBackOffice()
         case .namedPayments: clientLoad.namesPayments = true
+        case .dashboard: clientLoad.usesDashboard = true
         case .seatPrices: clientLoad.pricesSeats = true
         case .lowestPrices: clientLoad.setsMinimums = true
         case .tornLog: tearsLog = true
+        case .limitedDoubt: limitsDoubt = true
         case .monotonicJumps:
             hasWrongClockAtLosses = nodes > 1
             plan.addMonotonicJumps(nodes: nodes, within: span, &random)

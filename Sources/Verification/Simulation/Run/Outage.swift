@@ -2,9 +2,9 @@
 // log, and they come back one after the other.
 //
 // For example, A and B confirm a sale while C is down, and B's copy is damaged. B and C are back
-// after 3 s, and A after 85 s. The cluster may lose that sale, because it has waited a minute. A
-// must then halt and keep it. If A had come after 25 s, sales would have had to resume at once,
-// with nothing lost.
+// after 3 s, and A after 85 s. The cluster may lose that sale, but only if an operator has
+// accepted that, or has limited the wait. A must then halt and keep it. If A had come after 25 s,
+// sales would have had to resume at once, with nothing lost.
 
 import Inventory
 import NodeCore
@@ -30,8 +30,10 @@ struct Outage {
     }
 
     private var random: PRNG
-    /// The nodes' `doubt_wait_seconds`. An hour is as good as "forever".
+    /// When the wait for absent nodes ends. An hour is as good as never.
     private let doubtTime: Milliseconds
+    /// Whether `doubt_wait_seconds` ends it. Otherwise an operator does, as by default.
+    private let hasTimeLimit: Bool
     /// The nodes that the others don't hear yet, in the order of their return.
     private var absent: [NodeID] = []
     /// The nodes that came back before anybody could stop waiting for them.
@@ -51,16 +53,17 @@ struct Outage {
     private static let electionTimeMax = Milliseconds.seconds(20)
 
     /// Plays up to three outages, until one has cost a node or an entry.
-    static func play(_ cluster: inout NodeCluster, _ random: inout PRNG) {
+    static func play(_ cluster: inout NodeCluster, _ random: inout PRNG, hasTimeLimit: Bool) {
         for _ in 0..<3 where cluster.safety.violations.isEmpty && cluster.safety.lostEntries.isEmpty
         {
-            var outage = Outage(random: PRNG(seed: random.next()))
+            var outage = Outage(random: PRNG(seed: random.next()), hasTimeLimit: hasTimeLimit)
             outage.play(&cluster)
         }
     }
 
-    private init(random: PRNG) {
+    private init(random: PRNG, hasTimeLimit: Bool) {
         self.random = random
+        self.hasTimeLimit = hasTimeLimit
         doubtTime = .seconds([60, 60, 60, 15, 3_600].pick(&self.random))
     }
 
@@ -74,7 +77,8 @@ struct Outage {
         for machine in cluster.machines {
             machine.isStoreStalled = machine.id != leader
             storyStarts[machine.id] = machine.log.nextWrite
-            machine.configuration.raft.doubtTicks = Int(doubtTime.rawValue / 10)
+            machine.configuration.raft.doubtTicks =
+                hasTimeLimit ? Int(doubtTime.rawValue / 10) : .max
         }
         let hasBegun = begin(Story.allCases.pick(&random), under: leader, &cluster)
         for machine in cluster.machines { machine.isStoreStalled = false }
@@ -260,6 +264,7 @@ struct Outage {
             }
             cluster.safety.mayLoseEntries =
                 !hasHadLeader && !isLastAtHand && waited + .seconds(1) >= doubtTime
+            if !hasTimeLimit, waited >= doubtTime { cluster.acceptLoss(at: present) }
         }
         return false
     }
@@ -325,6 +330,16 @@ struct Outage {
         }
         if let lostSale, !isSaleKept {
             cluster.safety.violate(.onlyCopyKept, "\(lostSale) was given up in silence")
+        }
+    }
+}
+
+extension NodeCluster {
+    /// Does what `holdfast cluster accept-loss` does, at those of the nodes that say that they
+    /// wait.
+    mutating func acceptLoss(at nodes: [NodeID]) {
+        for id in nodes where self[id].process?.awaitsMembers == true {
+            submit(.administer(.acceptLoss), to: id)
         }
     }
 }

@@ -14,6 +14,8 @@ extension SimulationRun {
     /// How much longer it may take if a node suspects that its log has lost entries, and waits for
     /// a member that is down.
     private static let doubtMax = Milliseconds.seconds(65)
+    /// How long an operator watches such a wait before accepting the loss, in nanoseconds.
+    private static let operatorsDelay: UInt64 = 60_000_000_000
     private static let serviceMax = Milliseconds.seconds(5)
     /// How long the last client waits for an answer before it retries.
     private static let timeout = Milliseconds(900)
@@ -30,7 +32,7 @@ extension SimulationRun {
         if scenario.hasUnevenBoots { cluster.bootWithWrongClocks(&random) }
         guard scenario.tearsLog else { return }
         if random.next(below: 4) == 0 { cluster.loseRecordsOfOneNode(&random) }
-        Outage.play(&cluster, &random)
+        Outage.play(&cluster, &random, hasTimeLimit: scenario.limitsDoubt)
     }
 
     /// Plans destroy only a minority of the disks. But the operator also wipes a late node, and a
@@ -229,7 +231,7 @@ extension SimulationRun {
                     "event \(waiting?.event.text ?? "that was cancelled") still has "
                         + (left ?? "orders"))
             }
-            if bank != nil { cluster.closeCashDesks() }
+            if bank != nil || !cluster.provider.underReview.isEmpty { cluster.closeCashDesks() }
             runWithoutClients(for: Milliseconds(100))
         }
     }
@@ -305,6 +307,15 @@ extension SimulationRun {
             case .ended(let node): awaitRestart(of: node)
             }
         }
+        acceptLossIfStuck()
+    }
+
+    /// By default, only an operator ends the wait for a member that stays away.
+    private mutating func acceptLossIfStuck() {
+        guard mayWaitInDoubt, !cluster.hasWorkingLeader else { return stuckSince = nil }
+        let since = stuckSince ?? cluster.time
+        stuckSince = since
+        if cluster.time - since >= Self.operatorsDelay { cluster.acceptLoss(at: cluster.ids) }
     }
 
     /// Checks the clients' answers and the money.

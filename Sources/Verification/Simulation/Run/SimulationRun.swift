@@ -16,6 +16,8 @@ package struct SimulationRun {
     private var participants: [any Participant]
     var bank: Bank?
     private(set) var hasWipedLateNode = false
+    /// Since when the cluster has been without a leader because a node is in doubt.
+    var stuckSince: UInt64?
     var sales: [NodeSale] = []
     var random: PRNG
     /// All timers so far. The cluster knows a timer only by its index here.

@@ -52,6 +52,12 @@ package struct NodeProvider: Sendable {
     var hasPartialDisputes = false
     /// Whether payments were partly refunded in a history that the nodes have lost in a restore.
     var hasForgottenRefunds = false
+    /// The money that staff have refunded in the provider's dashboard, beside `Payment.refunded`.
+    var dashboardRefunds: [PaymentID: Int64] = [:]
+    /// The refunds that were refused because of such money.
+    private(set) var underReview: Set<RefundID> = []
+    /// The payments for which a refund was made after such money.
+    private(set) var refundedAfterDashboard: [PaymentID] = []
     private var refundsByPayment: [PaymentID: [ProviderRefund]] = [:]
     private var unfunded: Set<RefundID> = []
 
@@ -180,6 +186,15 @@ package struct NodeProvider: Sendable {
             guard payments[refund.payment]?.chargedBack == 0 else {
                 return .refused(reason: "the payment is disputed")
             }
+            if let amount = dashboardRefunds[refund.payment] {
+                let foreign = ProviderRefund(
+                    id: "", reference: "dashboard", paymentReference: "", amount: amount)
+                guard RefundTerms(refund).step(after: [foreign]) != .review else {
+                    underReview.insert(refund.id)
+                    return .refused(reason: RefundStep.reviewReason)
+                }
+                refundedAfterDashboard.append(refund.payment)
+            }
             madeRefunds.append(refund)
             refunds[refund.id] = refund.amount
             if !hasForgottenRefunds { payments[refund.payment]?.refunded += refund.amount }
@@ -211,6 +226,7 @@ package struct NodeProvider: Sendable {
         switch RefundTerms(refund, settled: settled).step(after: made) {
         case .answer(let found): return found.reference
         case .make(let amount, _): make(refund.id.text, amount)
+        case .review: invariantFailure("\(made) has a refund without an id")
         }
         return made[made.count - 1].reference
     }

@@ -23,7 +23,14 @@ struct Organizer: Participant {
         let node = random.next(below: 4) == 0 ? any : cluster.leader ?? any
         // Uses the log's clock, which may be far from true time.
         let now = cluster.safety.sale.inventory.clock
-        cluster.submit(.amendEvent(change(of: sale.event, at: now)), to: node)
+        var change = change(of: sale.event, at: now)
+        // Tries to postpone a show, and forgets its sale's end.
+        if change.prices != nil,
+            cluster.safety.sale.inventory.event(sale.event)?.content.offSaleAt != nil
+        {
+            change.startsAt = now + .seconds(2)
+        }
+        cluster.submit(.amendEvent(change), to: node)
     }
 
     private mutating func change(of event: EventID, at now: WallTime) -> AmendEvent {
@@ -47,8 +54,12 @@ struct Organizer: Participant {
                 change.ticketTypes = (0..<number).map { TicketType(id: "t\($0)", name: "Type") }
             } else if number < 7 {
                 change.startsAt = now + .seconds(number < 5 ? -365 * 86_400 : 2)
+                if number == 6 { change.offSaleAt = .some(nil) }
             }
-        case 13: change.isListed = random.next(below: 2) == 0
+        case 13:
+            change.isListed = random.next(below: 2) == 0
+            change.offSaleAt = .some(change.isListed == true ? now + .seconds(3) : nil)
+            if change.isListed == false { change.endsAt = now + Milliseconds(200) }
         case 14: change.status = random.next(below: 3) == 0 ? .ended : .paused
         default: change.status = .cancelled
         }

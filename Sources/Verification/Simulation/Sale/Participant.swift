@@ -85,6 +85,7 @@ extension ClientLoad {
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
             (hasOwnCheckout, Renamer()),
             (hasHostedCheckout, HostedCheckout(PRNG(seed: mix64(seed ^ 0x4057)), staff)),
+            (usesDashboard, DashboardUser(PRNG(seed: mix64(seed ^ 0xDA5B)))),
             (
                 pricesSeats,
                 SeatPricer(PRNG(seed: mix64(seed ^ 0x9A1CE)), setsMinimums: setsMinimums)

@@ -200,7 +200,7 @@ struct ChargeCheck {
         let own = paid.filter { $0.reference == report.reference }
         // After a review, the first payment also shows the reference of the second.
         if own.count == 2, own.contains(where: { reviewed.contains($0.id) }) { return }
-        // Without the flag, a second charge is the shop's own to return.
+        // Without the flag, level 15 records no second charge. `LateMoneyCheck` knows the level.
         let mayBeMissing =
             report.refundsIfUnused == nil
             || paid.contains { $0.id == report.payment && $0.amount == 0 }

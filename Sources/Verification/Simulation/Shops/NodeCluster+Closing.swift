@@ -46,6 +46,11 @@ extension NodeCluster {
                     provider.hasPartialDisputes
                     || charge.chargedBack + charge.refunded < charge.amount
             }
+            // Staff pay the rest of a refund that waits for their review.
+            if provider.underReview.contains(refund.id), provider.refunds[refund.id] == nil {
+                provider.close([refund.id])
+                isRefused = true
+            }
             guard refund.isByHand || isUnmatched || isRefused else { continue }
             if let pending = inventory.openRefund(refund.id)?.payoutReference {
                 submit(.reportPayout(ObserveRefund(refund.id, pending, .succeeded)), to: node)

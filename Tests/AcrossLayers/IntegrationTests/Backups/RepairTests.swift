@@ -7,7 +7,7 @@ extension ClusterTests {
         /// A show whose two seats are offered to wishes, and have become dearer since.
         private func makeOffers(_ desk: Desk) throws -> (Sale, holds: [String]) {
             let sale = try Sale(
-                in: desk.cluster, key: "3", startsAt: "2030-01-03T20:00:00Z", rows: 1,
+                in: desk.cluster, key: "3", startsAt: "2086-01-03T20:00:00Z", rows: 1,
                 seatsPerRow: 2)
             let event = "/events/\(sale.event)"
             let returned = try desk.buy(sale.event, #""seat_ids":["S-A-1","S-A-2"]"#)
@@ -37,7 +37,7 @@ extension ClusterTests {
             try withCluster(.one) { old in
                 try old.startProvider()
                 let (first, second) = (
-                    try Sale(in: old), try Sale(in: old, key: "2", startsAt: "2030-01-02T20:00:00Z")
+                    try Sale(in: old), try Sale(in: old, key: "2", startsAt: "2086-01-02T20:00:00Z")
                 )
                 var desk = Desk(cluster: old)
                 let withFee = try desk.buy(first.event, #""seat_ids":["S-A-1","S-A-2"]"#)
@@ -53,7 +53,7 @@ extension ClusterTests {
                     #""seat_ids":["S-B-1"],"amounts":{"S-B-1":4000},"#
                         + #""exchange":{"order_id":"\#(moved)","seat_ids":["S-A-3"]}"#)
                 try desk.pay(offers[0])
-                let late = try Sale(in: old, key: "4", startsAt: "2030-01-04T20:00:00Z")
+                let late = try Sale(in: old, key: "4", startsAt: "2086-01-04T20:00:00Z")
                 try desk.buy(
                     late.event, #""seat_ids":["S-C-1"],"holder":{"email":"ann@a.example"}"#)
                 let refunded: [Int64] = [800, 1_000, 10_000, 0, 0]
@@ -77,12 +77,12 @@ extension ClusterTests {
                 for phrase in [
                     "cancel S-A-1 of \(withFee) again with --refund 8.00", "S-C-1", "ann@a.example",
                     "in exchange for S-A-3 of \(moved)",
-                    #"the name "Concert" and the start 2030-01-04"#,
+                    #"the name "Concert" and the start 2086-01-04"#,
                 ] {
                     #expect(advice.contains(phrase), "\(advice)")
                 }
                 try desk.run("order", "cancel", withFee, "S-A-1", "--refund", "8.00")
-                _ = try Sale(in: new, key: "another key", startsAt: "2030-01-04T20:00:00Z")
+                _ = try Sale(in: new, key: "another key", startsAt: "2086-01-04T20:00:00Z")
                 for sale in [first, second, small] { try desk.run("event", "resume", sale.event) }
                 for _ in 1...2 {
                     let rest = try desk.run(compare + ["--honour"])

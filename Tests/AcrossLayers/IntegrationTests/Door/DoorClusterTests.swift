@@ -28,11 +28,11 @@ extension ClusterTests {
                 try scan(codes[1]).expect(410)
                 let timed = try globe.code(of: try globe.sell(4))
                 for status in [200, 409] {
-                    try scan(timed, #","admitted_at":"2029-12-31T19:00:00Z""#).expect(status)
+                    try scan(timed, #","admitted_at":"2085-12-31T19:00:00Z""#).expect(status)
                 }
                 try scan(String(repeating: "x", count: 999)).expect(404)
                 let late = [codes[0], new].map {
-                    #"{"code":"\#($0)","admitted_at":"2029-12-31T19:00:00Z"}"#
+                    #"{"code":"\#($0)","admitted_at":"2085-12-31T19:00:00Z"}"#
                 }
                 let report = try globe.ask(
                     .post(door, #"{"gate":"South","admissions":[\#(late[0]),\#(late[1])]}"#),

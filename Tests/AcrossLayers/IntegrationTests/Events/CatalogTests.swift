@@ -59,12 +59,12 @@ extension ClusterTests {
             try withCluster(.one) { cluster in
                 let venue = try newVenue(cluster)
                 let made = try cluster.persist(
-                    event("Show", at: venue, "2030-01-01T21:00:00+01:00"))
+                    event("Show", at: venue, "2086-01-01T21:00:00+01:00"))
                 #expect(made.status == 201, "\(made.text)")
                 let id = try #require(made["event_id"]?.text)
                 let text =
                     #"{"event_id":"\#(id)","name":"Show","venue_id":"\#(venue)","time_zone":null,"#
-                    + #""starts_at":"2030-01-01T20:00:00.000Z","on_sale_at":null,"#
+                    + #""starts_at":"2086-01-01T20:00:00.000Z","on_sale_at":null,"#
                     + #""currency":"EUR","prices":{"*":900},"#
                     + #""hold_ttl_seconds":{"min":1,"default":600,"max":900},"#
                     + #""max_seats_per_user":null,"off_sale_at":null,"status":"on_sale","#
@@ -89,7 +89,7 @@ extension ClusterTests {
             let events = try ["Late", "Grand Finale", "Matinée", "Eve"].map { name in
                 let day = name == "Eve" ? "01" : "02"
                 let made = try cluster.persist(
-                    event(name, at: venue, "2030-01-\(day)T20:00:00.000Z"))
+                    event(name, at: venue, "2086-01-\(day)T20:00:00.000Z"))
                 return try #require(made["event_id"]?.text)
             }
             return [events[3]] + events[..<3].sorted()
@@ -131,9 +131,9 @@ extension ClusterTests {
                 func found(_ query: String) throws -> [String] {
                     ids(try cluster.send(.get("/events?\(query)"), to: 1))
                 }
-                #expect(try found("from=2030-01-02T00:00:00Z") == Array(all[1...]))
-                #expect(try found("to=2030-01-02T00:00:00Z") == [all[0]])
-                #expect(try found("from=2031-01-01T00:00:00Z") == [])
+                #expect(try found("from=2086-01-02T00:00:00Z") == Array(all[1...]))
+                #expect(try found("to=2086-01-02T00:00:00Z") == [all[0]])
+                #expect(try found("from=2087-01-01T00:00:00Z") == [])
                 #expect(try found("q=EVE") == [all[0]])
                 #expect(try found("q=finale%20GRAND").count == 1)
                 #expect(try found("q=MATIN%C3%89E").count == 1)

@@ -15,7 +15,7 @@ extension ClusterTests {
                     .post(event + "/blocks", #"{"seat_ids":["S-A-9"],"blocked":false}"#),
                     Call(.put, event + "/allotments/fans", #"{"code":"F4N","opens_at":null}"#),
                     Call(.put, event + "/queue", #"{"state":"paused"}"#),
-                    Call(.patch, "/orders/\(moved)", #"{"user_id":"v"}"#),
+                    Call(.patch, "/orders/\(moved)", #"{"user_id":"v","keep_tickets":true}"#),
                     .post("/orders/\(moved)/cancel"),
                     Call(.patch, event, #"{"status":"cancelled"}"#),
                 ] {

@@ -66,7 +66,7 @@ extension ClusterTests {
                     try Program.run(["venue", "check", file]).output.contains("Parkett  1     9"))
                 let made = try shell.read(
                     "event", "add", "--venue", venue, "--name", "Show", "--currency", "EUR",
-                    "--starts", "2030-01-16T19:30+01:00", "--price", "Parkett=45", "--price", "*=30"
+                    "--starts", "2086-01-16T19:30+01:00", "--price", "Parkett=45", "--price", "*=30"
                 )
                 let event = try #require(made["event_id"]?.text)
                 #expect(try shell.type("venue", "list").contains("\(venue)  1       Saal"))
@@ -74,7 +74,7 @@ extension ClusterTests {
                 #expect(try shell.type("venue", "list").contains("Saal  America/New_York"))
                 let hasZones = (try? readFile("/usr/share/zoneinfo/America/New_York")) != nil
                 let summary = try shell.type("event", "show", event)
-                #expect(summary.contains("(2030-01-16 13:30 EST)") == hasZones)
+                #expect(summary.contains("(2086-01-16 13:30 EST)") == hasZones)
                 let changed = try shell.read(
                     "event", "set", event, "--price", "Rang=12.50", "--yes")
                 #expect(changed["prices"]?["Parkett"]?.integer == 4_500)

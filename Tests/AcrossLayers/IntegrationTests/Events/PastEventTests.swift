@@ -20,7 +20,7 @@ extension ClusterTests {
             try withCluster(.three) { cluster in
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster, startsAt: "2020-01-01T20:00:00.000Z")
-                let hold = try cluster.persist(sale.hold(["S-A-1", "S-A-2"], key: "a"))
+                let hold = try cluster.persist(sale.hold(["S-A-1", "S-A-2"], key: "a").asAdmin)
                 let id = try #require(hold["hold_id"]?.text, "\(hold.text)")
                 let commit = try cluster.persist(sale.purchase(id, key: "pay"))
                 let order = try #require(commit["order_id"]?.text, "\(commit.text)")

@@ -45,7 +45,7 @@ struct Tenant {
     static func newEvent(at venue: String) -> Call {
         .post(
             "/events",
-            #"{"name":"Show","venue_id":"\#(venue)","starts_at":"2030-01-01T20:00:00Z","#
+            #"{"name":"Show","venue_id":"\#(venue)","starts_at":"2086-01-01T20:00:00Z","#
                 + #""currency":"EUR","prices":{"*":1000}}"#)
     }
 

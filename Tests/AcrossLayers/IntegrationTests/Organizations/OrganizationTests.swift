@@ -88,7 +88,10 @@ private struct Belongings {
                     #"{"status":"won","reference":"d","amount":1}"#)
             ),
             ("readOrder", .get("/orders/\(order)")),
-            ("amendOrder", Call(.patch, "/orders/\(order)", #"{"user_id":"v"}"#)),
+            (
+                "amendOrder",
+                Call(.patch, "/orders/\(order)", #"{"user_id":"v","keep_tickets":true}"#)
+            ),
             (
                 "refundOrder",
                 .post("/orders/\(order)/refunds", #"{"amount":1}"#).with("Idempotency-Key", "k")

@@ -28,7 +28,7 @@ extension ClusterTests {
                 #expect(
                     feed.contains(#""reason":"exchanged","moved_to":"\#(third.dropFirst(8))"}"#))
 
-                try cluster.expect(200, .patch, third, #"{"user_id":"heir"}"#)
+                try cluster.expect(200, .patch, third, #"{"user_id":"heir","keep_tickets":true}"#)
                 #expect(
                     try cluster.persist(friday.asBuyer(.get(third)))["exchange"]?["order_id"] == nil
                 )
@@ -54,7 +54,7 @@ extension ClusterTests {
                 try cluster.startProvider()
                 let sale = try Sale(in: cluster)
                 let order = try sale.buy("S-A-1")
-                try cluster.expect(200, .patch, order, #"{"user_id":"heir"}"#)
+                try cluster.expect(200, .patch, order, #"{"user_id":"heir","keep_tickets":true}"#)
                 #expect(
                     try cluster.expect(200, .post, "\(order)/cancel", #"{"refund":0}"#)["refunded"]?
                         .integer == 0)

@@ -31,8 +31,10 @@ extension ClusterTests {
                 let again = try cluster.expect(
                     201, .post, "/events/\(sale.event)/reservations", request)
                 #expect(again["seats"] == changed["seats"])
-                #expect(
-                    try cluster.persist(sale.purchase(id, key: "p"))["seats"] == changed["seats"])
+                let order = try cluster.expect(
+                    200, .post, "/reservations/\(id)/commit",
+                    #"{"payment_token":"tok_visa","idempotency_key":"p","expected_amount":10500}"#)
+                #expect(order["seats"] == changed["seats"])
             }
         }
     }

@@ -11,7 +11,7 @@ extension ClusterTests {
             let venue = try cluster.persist(.get("/events/\(sale.event)").asAdmin)["venue_id"]?.text
             let body =
                 #"{"name":"More","venue_id":"\#(venue ?? "")","currency":"EUR","#
-                + #""starts_at":"2030-01-01T20:00:00Z","prices":{"*":1}}"#
+                + #""starts_at":"2086-01-01T20:00:00Z","prices":{"*":1}}"#
             var number = 0
             return try eventually("an event is refused") {
                 number += 1

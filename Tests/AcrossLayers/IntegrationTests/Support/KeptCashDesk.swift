@@ -44,7 +44,8 @@ enum KeptCashDesk {
         let refunded = try cluster.persist(
             .post(order + "/refunds", #"{"amount":500}"#).asAdmin.with("Idempotency-Key", "r"))
         let refund = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
-        try sale.expect(.patch, order, #""user_id":"joe","holder":{"name":"Joe"}"#)
+        try sale.expect(
+            .patch, order, #""user_id":"joe","keep_tickets":true,"holder":{"name":"Joe"}"#)
         try sale.expect(.post, "/payments/\(refund)/refunded", #""method":"cash""#)
         return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
     }

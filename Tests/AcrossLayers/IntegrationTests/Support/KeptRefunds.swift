@@ -59,7 +59,7 @@ extension TestCluster {
             let isCash = payment?["method"]?.text == "cash"
             if isCash { try send(.post, path + "/refunds", #"{"amount":100}"#).expect(200) }
             if isCash || order["refunded"]?.integer != 0 {
-                try send(.patch, path, #"{"user_id":"heir"}"#).expect(200)
+                try send(.patch, path, #"{"user_id":"heir","keep_tickets":true}"#).expect(200)
             }
         }
         for hold in try rows("/events/\(event)/reservations") {

@@ -36,6 +36,7 @@ struct KeptRequests: Codable {
         for var exchange in exchanges {
             exchange.path = names.replaced(in: exchange.path)
             exchange.body = names.replaced(in: exchange.body)
+            exchange.followChangelog()
             let answer = try cluster.persist(exchange.call, startingAt: node)
             let story = "\(exchange.method) \(exchange.path) \(exchange.body): \(answer.text)"
             try #require(answer.status == exchange.status, "\(story)")
@@ -44,6 +45,17 @@ struct KeptRequests: Codable {
             let old = names.renamed(try JSONValue(parsing: Array(exchange.answer.utf8)), like: new)
             #expect(new.says(old), "\(story), once \(exchange.answer)")
         }
+    }
+}
+
+extension KeptRelease.Exchange {
+    /// Takes the changelog's steps for a handover, and for the payment of a hold that has grown.
+    fileprivate mutating func followChangelog() {
+        let added = [
+            #"{"user_id":"ben"}"#: #""keep_tickets":true"#,
+            #"{"payment_token":"tok_visa","idempotency_key":"pay-3"}"#: #""expected_amount":10000"#,
+        ]
+        if let field = added[body] { body = "\(body.dropLast()),\(field)}" }
     }
 }
 

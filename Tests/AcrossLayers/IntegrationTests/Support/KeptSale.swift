@@ -163,7 +163,7 @@ extension Sale {
     }
 
     func order(_ order: String, giveTo user: String) throws {
-        try expect(.patch, "/orders/\(order)", #""user_id":"\#(user)""#)
+        try expect(.patch, "/orders/\(order)", #""user_id":"\#(user)","keep_tickets":true"#)
     }
 
     /// Opens a waiting room, lets the users join it, and ends it.

@@ -18,7 +18,7 @@ struct Sale {
     ///   - sections: more sections of the venue, each after a comma.
     init(
         in cluster: TestCluster, key: String = "sale",
-        startsAt: String = "2030-01-01T20:00:00.000Z", terms: String = "",
+        startsAt: String = "2086-01-01T20:00:00.000Z", terms: String = "",
         sections: String = "", rows: Int = 4, seatsPerRow: Int = 25, startingAt node: Int? = nil
     ) throws {
         self.cluster = cluster

@@ -53,8 +53,8 @@ struct ShopProgram {
         try send("PUT", path + "/allotments/fans", #""code":"SNOW""#)
         let hold = try hold()
         try send("PATCH", "/reservations/\(hold)", #""add_seat_ids":["S-A-39"]"#)
-        let order = "/orders/\(try buy(hold))"
-        try send("PATCH", order, #""user_id":"ben""#)
+        let order = "/orders/" + (try buy(hold, #","expected_amount":10000"#))
+        try send("PATCH", order, #""user_id":"ben","keep_tickets":true"#)
         try send("POST", order + "/cancel", #""seat_ids":["S-A-39"]"#)
         let invoice = try send(
             "POST", "/reservations/\(try self.hold())/commit",
@@ -189,10 +189,10 @@ struct ShopProgram {
                 + (fields.map { "," + $0 } ?? ""))
     }
 
-    private mutating func buy(_ hold: String) throws -> String {
+    private mutating func buy(_ hold: String, _ more: String = "") throws -> String {
         try text(
             "order_id", "POST", "/reservations/\(hold)/commit",
-            #""payment_token":"tok_visa","idempotency_key":"pay-\#(seatsSold)""#)
+            #""payment_token":"tok_visa","idempotency_key":"pay-\#(seatsSold)"\#(more)"#)
     }
 
     private mutating func text(

@@ -105,7 +105,7 @@ extension Theatre {
         guard let index = anyOrder(at: show) else { return }
         shows[show].orders[index].user = "friend \(nextKey())"
         let order = shows[show].orders[index]
-        try ask(.patch, "/orders/\(order.id)", #"{"user_id":"\#(order.user)"}"#)
+        try ask(.patch, "/orders/\(order.id)", #"{"user_id":"\#(order.user)","keep_tickets":true}"#)
         tally.changes += 1
     }
 

@@ -91,6 +91,7 @@ final class Theatre {
         let body =
             #"{"name":"Show \#(tally.shows)","venue_id":"\#(hall)","starts_at":"#
             + #""\#(isOver ? Self.past : Self.nextYear)","currency":"EUR","#
+            + #""off_sale_at":"\#(Self.nextYear)","#
             + #""prices":{"*":\#(price)}}"#
         let answer = try ask(.post, "/events", body, key: nextKey(), expecting: 201)
         let seats = Self.rows.flatMap { row in (1...Self.seatsPerRow).map { "S-\(row)-\($0)" } }

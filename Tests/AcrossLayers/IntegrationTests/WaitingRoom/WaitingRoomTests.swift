@@ -131,7 +131,7 @@ extension ClusterTests {
 
         @Test func lobbyDrawCanBeCheckedByAnybody() throws {
             try withCluster(.one) { cluster in
-                let sale = try Sale(in: cluster, terms: #","on_sale_at":"2029-01-01T10:00:00Z""#)
+                let sale = try Sale(in: cluster, terms: #","on_sale_at":"2085-01-01T10:00:00Z""#)
                 let door = Door(sale: sale)
                 try door.set(#""state":"open","beacon":{"chain":"dice","round":7}"#)
                 let tickets = try Self.users.map { try door.join($0) }

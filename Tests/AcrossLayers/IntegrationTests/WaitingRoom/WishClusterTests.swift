@@ -7,7 +7,7 @@ extension ClusterTests {
         @Test func wishesPassFromABallotToAWaitingList() throws {
             try withCluster(.three, .late) { cluster in
                 let sale = try Sale(
-                    in: cluster, terms: #","on_sale_at":"2029-01-01T10:00:00Z""#, rows: 2,
+                    in: cluster, terms: #","on_sale_at":"2085-01-01T10:00:00Z""#, rows: 2,
                     seatsPerRow: 4)
                 let event = "/events/\(sale.event)"
                 let path = "/events/\(sale.event)/wishes"

@@ -20,6 +20,13 @@ extension CommandSamples {
         ]),
     ].flatMap(\.self)
 
+    static let localStarts = [
+        CommandForms("unreleased", "createEvent", newEvent) { .createEvent($0) }
+            .only(["offset": { $0.utcOffsetSeconds = -18_000 }]),
+        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(4))) { .amendEvent($0) }
+            .only(["offset": { ($0.startsAt, $0.utcOffsetSeconds) = (WallTime(5), 7_200) }]),
+    ].flatMap(\.self)
+
     private static let newEvent = CreateEvent(
         event: id(4), owner: "o", bodyHash: 1, name: "n", venue: venue, startsAt: WallTime(5),
         onSaleAt: nil, currency: "EUR", prices: [], ttl: .blank, maxSeatsPerUser: nil)

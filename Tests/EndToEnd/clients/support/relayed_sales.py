@@ -129,9 +129,10 @@ def make_every_call(driver, cluster):
         # Without its key, the repetition of an extension would be refused.
         shop.do("change", first, "länger", {"extend_seconds": 60})
         expect(shop.do("change", first, "more", {"add_seat_ids": ["S-A-3"]}), amount=3 * PRICE)
-        expect(shop.attempt("buy", first, "pay-1", {"payment_token": "tok_declined"}),
+        shown = {"expected_amount": 3 * PRICE}
+        expect(shop.attempt("buy", first, "pay-1", {"payment_token": "tok_declined"} | shown),
                error="Problem", code="payment_declined", status=402)
-        order = shop.do("buy", first, "pay-2", {"payment_token": "tok_visa"})["order_id"]
+        order = shop.do("buy", first, "pay-2", {"payment_token": "tok_visa"} | shown)["order_id"]
         expect(shop.do("cancel", order, ["S-A-3"]), status="confirmed", refunded=PRICE)
         expect(shop.do("cancel", order), status="cancelled", refunded=3 * PRICE)
         expect(shop.do("order", order), status="cancelled", user_id="anna")

@@ -71,7 +71,9 @@ def check_sale(shop, story):
     sale = shop.pay()["result"]
     expect(sale, step="undone" if failure else "sold", failure=failure)
     expect(shop.pay_refunds(), error=None)
-    assert (shop.provider.money(), shop.booked(), shop.owed()) == (money, seats, [])
+    assert (shop.provider.money(), shop.booked()) == (money, seats)
+    # The nodes can't know that the till has returned its second charge.
+    assert [one["waits_for"] for one in shop.owed()] == ["review"] * (story == "cash")
     assert not shop.unfinished("sale") + shop.unfinished("refund")
     if not failure:
         assert shop.orders()[0]["payment"]["reference"] == sale["charge"]
@@ -137,14 +139,15 @@ def begin_refund(shop, story):
     REFUNDS[story][0](shop, sell(shop))
 
 
-def check_refund(shop, story):
+def check_refund(shop, story, reviews=0):
     shop.interrupts = lambda _: False
     for _ in range(2):
         shop.provider.let_a_day_pass()
         expect(shop.pay_refunds(), error=None)
     assert shop.provider.money() == [[TOTAL], REFUNDS[story][1]]
     assert shop.payouts() == ([one[1:] for one in shop.provider.refunds] or [("staff", TOTAL)])
-    assert not shop.owed() + shop.unfinished("refund")
+    assert [one["waits_for"] for one in shop.owed()] == ["review"] * reviews
+    assert not shop.unfinished("refund")
 
 
 CALLS = {story: (begin_sale, Shop.pay, check_sale) for story in SALES} | {

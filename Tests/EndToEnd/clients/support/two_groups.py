@@ -42,7 +42,7 @@ class TwoGroups:
     def show(self, group, **fields):
         return self.groups[group].ask("POST", "/events", {
             "name": "Show", "venue_id": self.venues[group]["venue_id"], "currency": "EUR",
-            "starts_at": "2031-01-16T19:30:00Z", "prices": {"*": PRICE}} | fields)["event_id"]
+            "starts_at": "2087-01-16T19:30:00Z", "prices": {"*": PRICE}} | fields)["event_id"]
 
     def hold(self, event, *seats, **fields):
         return self.ask("POST", f"/events/{event}/reservations", {

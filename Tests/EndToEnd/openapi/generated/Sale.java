@@ -30,7 +30,7 @@ public class Sale {
         var hall = new VenueRequest().name("Hall").sections(List.of(stalls));
         var show = new EventRequest().name("Größe € 🎭").description("One\n\tTwo")
             .venueId(organizers.createVenue("venue", hall, null, null, null).getVenueId())
-            .startsAt(OffsetDateTime.parse("2031-01-16T19:30:00Z"))
+            .startsAt(OffsetDateTime.parse("2087-01-16T19:30:00Z"))
             .currency("EUR").prices(Map.of("*", 5000000000L));
         var event = organizers.createEvent("event", show, null, null, null);
         var id = event.getEventId();

@@ -37,7 +37,7 @@ func sell(url, key string) {
 	venue := must(client.OrganizersAPI.CreateVenue(ctx).IdempotencyKey("venue").
 		VenueRequest(*holdfast.NewVenueRequest("Hall", []holdfast.SectionRequest{*stalls})).Execute())
 	show := holdfast.NewEventRequest("Größe € 🎭", venue.VenueId,
-		time.Date(2031, 1, 16, 19, 30, 0, 0, time.UTC), "EUR", map[string]int64{"*": 5000000000})
+		time.Date(2087, 1, 16, 19, 30, 0, 0, time.UTC), "EUR", map[string]int64{"*": 5000000000})
 	show.SetDescription("One\n\tTwo")
 	event := must(client.OrganizersAPI.CreateEvent(ctx).IdempotencyKey("event").
 		EventRequest(*show).Execute())

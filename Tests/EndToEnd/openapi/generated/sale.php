@@ -21,7 +21,7 @@ function sell(string $url, string $key): void
     $event = $organizers->createEvent('event', (new Model\EventRequest())
         ->setName('Größe € 🎭')->setDescription("One\n\tTwo")
         ->setVenueId($venue->getVenueId())
-        ->setStartsAt(new DateTime('2031-01-16T19:30:00Z'))->setCurrency('EUR')
+        ->setStartsAt(new DateTime('2087-01-16T19:30:00Z'))->setCurrency('EUR')
         ->setPrices(['*' => 5000000000]));
     $id = $event->getEventId();
     echo "event {$event->getName()}\n";

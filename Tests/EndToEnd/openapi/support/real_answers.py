@@ -77,7 +77,7 @@ class Recorder:
     def make_event(self, venue: str) -> str:
         event = self.ask("POST", "/events", {
             "name": "Größe 🎭", "description": "One\n\tTwo", "venue_id": venue, "currency": "EUR",
-            "starts_at": "2031-01-16T19:30:00Z", "prices": {"*": 5_000_000_000}})
+            "starts_at": "2087-01-16T19:30:00Z", "prices": {"*": 5_000_000_000}})
         return f"/events/{event['event_id']}"
 
     def buy(self, event: str, payment: Part, **fields: object) -> Any:

@@ -77,7 +77,7 @@ def test_the_mail_writes_seats_money_and_times_as_the_web_ticket_does(browser, g
     amounts = {"B-1": 4500, "B-2a": 12345650, "P-3": 0}
     zone = "Europe/Dublin"
     # Austria has its own word for January.
-    start = "2031-01-01T18:30:00Z" if locale == "de-AT" else "2031-07-01T18:30:00Z"
+    start = "2087-01-01T18:30:00Z" if locale == "de-AT" else "2087-07-01T18:30:00Z"
     venue = globe.ask("POST", "/venues", {"name": "Hall", "sections": hall, "time_zone": zone})
     with visit(browser, globe.cluster.url, locale=locale, timezone_id=zone) as page:
         for currency in CURRENCIES[locale].split():

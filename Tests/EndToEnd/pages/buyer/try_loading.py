@@ -82,8 +82,8 @@ def measure(browser, url, words, ready):
 
 @pytest.fixture(scope="module")
 def event(cluster):
-    return cluster.make_event(NAME, HALL, PRICES, starts_at="2031-01-01T00:00:00Z",
-                              ends_at="2037-01-01T00:00:00Z")
+    return cluster.make_event(NAME, HALL, PRICES, starts_at="2087-01-01T00:00:00Z",
+                              ends_at="2093-01-01T00:00:00Z")
 
 
 # The page; its strings and the events; for an event, its venue and seats.

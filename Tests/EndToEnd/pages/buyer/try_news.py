@@ -37,7 +37,7 @@ def event(cluster):
 
 
 def move(cluster, event, **fields):
-    cluster.ask("PATCH", f"/events/{event}", {"starts_at": "2031-02-20T12:00:00Z", **fields})
+    cluster.ask("PATCH", f"/events/{event}", {"starts_at": "2087-02-20T12:00:00Z", **fields})
 
 
 def news(page):
@@ -127,8 +127,8 @@ def test_a_page_without_a_stream_learns_of_a_move(browser, cluster, event, place
     if place == "line":
         cluster.ask("PUT", f"/events/{event}/queue", {"state": "open", "rate_per_second": 1})
     if place == "presale":
-        cluster.ask("PUT", f"/events/{event}/allotments/club", {"code": "FRIENDS-2031"})
-        address += "/presale/club/FRIENDS-2031"
+        cluster.ask("PUT", f"/events/{event}/allotments/club", {"code": "FRIENDS-2087"})
+        address += "/presale/club/FRIENDS-2087"
     with visit(browser, "about:blank", refusals=[404, 429]) as page:
         page.clock.install()
         page.route("**/stream", lambda route: route.fulfill(status=429, json={}))

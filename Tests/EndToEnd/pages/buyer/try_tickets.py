@@ -104,27 +104,27 @@ def test_refunded_cancelled_and_expired_tickets_lose_their_codes(browser, cluste
 @pytest.mark.slow
 def test_times_are_shown_in_the_venues_time_zone(browser, cluster):
     event = make_show(cluster, "Broadway")
-    later = make_show(cluster, "Broadway Late", ends_at="2031-01-18T03:00:00Z",
-                      on_sale_at="2030-12-02T15:00:00Z")
+    later = make_show(cluster, "Broadway Late", ends_at="2087-01-18T03:00:00Z",
+                      on_sale_at="2086-12-02T15:00:00Z")
     nowhere = make_show(cluster, "Broadway Nowhere", zone=None)
-    order, friday = sell(cluster, event, 1), r"Friday,? 17 January 2031"
+    order, friday = sell(cluster, event, 1), r"Friday,? 17 January 2087"
     for zone, name in ((BERLIN, " Eastern Standard Time"), (NEW_YORK, "")):
         with visit(browser, cluster.url, refusals=[NO_ROOM], timezone_id=zone) as page:
             page.get_by_label("Search events").fill("broadway")
-            see(page, r"17 Jan 2031, 19:00" + (" (GMT-5|EST)" if name else "(?! )"))
+            see(page, r"17 Jan 2087, 19:00" + (" (GMT-5|EST)" if name else "(?! )"))
             for view in (f"event/{event}", f"order/{order}"):
                 page.goto(f"{cluster.url}/#{view}")
                 page.get_by_role("heading", name="Broadway", exact=True).wait_for()
                 see(page, rf"{friday} at 19:00{name}(?! )")
             page.goto(f"{cluster.url}/#event/{later}")
-            see(page, rf"On sale from Monday,? 2 December 2030 at 10:00{name}\.")
+            see(page, rf"On sale from Monday,? 2 December 2086 at 10:00{name}\.")
             see(page, rf"{friday}\D+19:00\s?–\s?22:00" + (r" \w" if name else r"(?! )"))
     with open_event(browser, cluster, nowhere, timezone_id=BERLIN) as page:
-        see(page, "Saturday,? 18 January 2031 at 0?1:00 Central European Standard Time")
+        see(page, "Saturday,? 18 January 2087 at 0?1:00 Central European Standard Time")
     with visit(browser, f"{cluster.url}/operate#{later}", refusals=[NO_ROOM],
                timezone_id=BERLIN) as page:
         expect(page.locator(f"option[value={later}]")).to_have_text(
-            re.compile(r"17 Jan 2031, 19:00 (GMT-5|EST)"))
+            re.compile(r"17 Jan 2087, 19:00 (GMT-5|EST)"))
 
 
 @pytest.mark.slow

@@ -116,7 +116,7 @@ def made_up_day(node):
         holds = 900 // (1 + (minute - 600) // 4) if minute >= 600 else 0
         own = holds if node == leader else 0
         minutes.append({
-            "at": f"2031-01-16T{minute // 60:02}:{minute % 60:02}:00.000Z",
+            "at": f"2087-01-16T{minute // 60:02}:{minute % 60:02}:00.000Z",
             "led_ms": {leader: 60000 - gap}, "leaderless_ms": gap, "holds": own,
             "refusals": own // 3, "payments": holds // 2,
             "hold_p99_ms": (50 if own > 200 else 5) if own else None})

@@ -15,14 +15,14 @@ DEVICES = pytest.mark.parametrize("device", ["desktop", "phone"])
 def enter_run(page):
     """Six evenings, across the night in which the clocks go forward."""
     follow(page, "New show")
-    enter(page, Name="The Tempest", Starts="2031-03-27T19:30", Stalls="24", Circle="18")
+    enter(page, Name="The Tempest", Starts="2087-03-27T19:30", Stalls="24", Circle="18")
     for _ in range(5):
         press(page, "Add a date")
     page.get_by_label("Currency").select_option("GBP")
     press(page, "Add a ticket type")
     enter(page, Name_of_the_type="Child", Stalls="12", Circle="9")
     press(page, "Add a presale")
-    enter(page, Code="ARIEL", Sales_open_to_everybody="2031-01-10T10:00")
+    enter(page, Code="ARIEL", Sales_open_to_everybody="2087-01-10T10:00")
 
 
 @pytest.mark.slow_except("desktop")
@@ -45,7 +45,7 @@ def test_a_run_of_six_goes_on_sale_in_one_step(page, theatre):
         assert show["ticket_types"][1]["prices"] == {"STALLS": 1200, "CIRCLE": 900}, show
         (presale,) = theatre.read(f"/events/{show['event_id']}/allotments")["data"]
         assert (presale["seats"], presale["then"]) == (300, "public"), presale
-        assert presale["closes_at"] == show["on_sale_at"] == "2031-01-10T10:00:00.000Z", presale
+        assert presale["closes_at"] == show["on_sale_at"] == "2087-01-10T10:00:00.000Z", presale
     theatre.buy(shows[1]["event_id"], "Ada", "STALLS-B-1", "CIRCLE-L-1",
                 allotment="Members", code="ariel")
     page.reload()
@@ -68,8 +68,8 @@ def test_an_interrupted_run_creates_no_date_twice(page, theatre):
 
 @pytest.mark.slow
 def test_a_copy_keeps_the_presale_and_closes_before_its_own_start(page, theatre):
-    event = theatre.add_show(off_sale_at="2031-03-28T18:45:00Z")
-    theatre.add_presale(event, ["STALLS-B-1", "STALLS-B-2"], closes_at="2031-01-10T10:00:00Z")
+    event = theatre.add_show(off_sale_at="2087-03-28T18:45:00Z")
+    theatre.add_presale(event, ["STALLS-B-1", "STALLS-B-2"], closes_at="2087-01-10T10:00:00Z")
     theatre.ask("POST", f"/events/{event}/blocks", seat_ids=["STALLS-K-1"], blocked=True)
     theatre.buy(event, "Ada", "STALLS-B-1", allotment="Members", code="ARIEL")
     page.reload()
@@ -77,35 +77,35 @@ def test_a_copy_keeps_the_presale_and_closes_before_its_own_start(page, theatre)
     enter(page, Starts="2020-04-05T15:00")
     press(page, "Save as draft")
     see(page, "This date is in the past.")
-    enter(page, Starts="2031-04-05T15:00")
+    enter(page, Starts="2087-04-05T15:00")
     press(page, "Save as draft")
     see(page, "This is a draft")
     copy = theatre.shows()[1]
-    assert copy["off_sale_at"] == "2031-04-05T13:15:00.000Z", copy
+    assert copy["off_sale_at"] == "2087-04-05T13:15:00.000Z", copy
     (presale,) = theatre.read(f"/events/{copy['event_id']}/allotments")["data"]
     assert (presale["code"], presale["seats"], presale["then"]) == ("ARIEL", 2, "public"), presale
     assert theatre.counts(copy["event_id"])["blocked"] == 3
     follow(page, "Details")
-    enter(page, Name="The Storm", Starts="2031-04-06T16:00")
+    enter(page, Name="The Storm", Starts="2087-04-06T16:00")
     press(page, "Save changes")
     press(page, "Move the show")
     see(page, "Saved.")
     assert [(show["name"], show["off_sale_at"][:16]) for show in theatre.shows()] == [
-        ("The Storm", "2031-03-28T18:45"), ("The Storm", "2031-04-06T14:15")]
+        ("The Storm", "2087-03-28T18:45"), ("The Storm", "2087-04-06T14:15")]
 
 
 @pytest.mark.slow
 def test_a_show_moves_only_after_a_confirmation(page, theatre):
     theatre.open(page, f"show/{theatre.add_show()}")
     follow(page, "Details")
-    enter(page, Starts="2031-04-06T16:00")
+    enter(page, Starts="2087-04-06T16:00")
     press(page, "Save changes")
-    see(page, "to Sun, 6 Apr 2031, 16:00")
+    see(page, "to Sun, 6 Apr 2087, 16:00")
     check(page, "moving a show")
-    assert theatre.shows()[0]["starts_at"][:16] == "2031-03-28T19:30"
+    assert theatre.shows()[0]["starts_at"][:16] == "2087-03-28T19:30"
     press(page, "Move the show")
     see(page, "Saved.")
-    assert theatre.shows()[0]["starts_at"][:16] == "2031-04-06T15:00"
+    assert theatre.shows()[0]["starts_at"][:16] == "2087-04-06T15:00"
 
 
 @pytest.mark.slow
@@ -254,7 +254,7 @@ def sell_all_day(page, theatre, tonight):
 def sell_to_a_group(page, theatre, tomorrow):
     """Ten seats are this show's limit, and their total stays in view."""
     theatre.open(page, f"show/{tomorrow}/sell")
-    page.get_by_text("29 Mar 2031").wait_for()
+    page.get_by_text("29 Mar 2087").wait_for()
     choose(page, *range(1, 12))
     see(page, "A sale has at most 10 seats.")
     page.evaluate("scrollTo(0, 0)")
@@ -276,7 +276,7 @@ def refund_in_cash(page):
 @DEVICES
 def test_a_day_at_the_till_matches_the_drawer(page, theatre):
     tonight = theatre.add_show()
-    tomorrow = theatre.add_show(starts_at="2031-03-29T19:30:00Z", max_seats_per_user=10)
+    tomorrow = theatre.add_show(starts_at="2087-03-29T19:30:00Z", max_seats_per_user=10)
     theatre.add_presale(tonight, [f"CIRCLE-L-{seat}" for seat in range(1, 5)])
     theatre.buy(tonight, "Zoë Adams", "STALLS-A-5", "STALLS-A-6")
     theatre.ask("POST", f"/orders/{theatre.buy(tomorrow, 'Ill', 'STALLS-K-1')}/cancel", refund=2000)

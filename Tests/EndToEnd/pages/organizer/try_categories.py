@@ -70,7 +70,7 @@ def test_a_category_gets_its_seats_by_dragging_and_copies_keep_it(page, theatre,
     follow(page, "Details")
     follow(page, "Add dates")
     see(page, "More dates for")
-    enter(page, Starts="2031-04-04T19:30")
+    enter(page, Starts="2087-04-04T19:30")
     press(page, "Save as draft")
     see(page, "is saved")
     assert [(show["prices"], show["price_categories"]) for show in theatre.shows()] == [
@@ -127,7 +127,7 @@ def test_no_colour_makes_a_free_seat_pale_or_grey(page, scheme):
 @pytest.mark.slow
 def test_another_date_keeps_its_own_price_when_a_category_is_renamed(page, theatre):
     first = premium_show(theatre)
-    premium_show(theatre, starts_at="2031-03-29T14:30:00Z",
+    premium_show(theatre, starts_at="2087-03-29T14:30:00Z",
                  prices=USUAL | dict.fromkeys(CENTRE, 5000),
                  price_categories=[PREMIUM | {"price": 5000}])
     theatre.open(page, f"show/{first}/details")
@@ -173,7 +173,7 @@ def test_a_seat_list_gives_a_new_show_its_prices_and_categories(till, theatre, s
     hall = theatre.ask("POST", "/venues", name="Arena", time_zone="Europe/London", sections=[
         {"id": section, "name": section, "rows": rows} for section in sections])["venue_id"]
     page = till(f"new/{hall}", key=theatre.key)
-    enter(page, Name="Final", Starts="2031-04-04T19:30")
+    enter(page, Name="Final", Starts="2087-04-04T19:30")
     upload(page, ["Section,Row,Seat,Price", "S0,R0,1,abc"])
     see(page, "line 2")
 

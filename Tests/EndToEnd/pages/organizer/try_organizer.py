@@ -39,10 +39,10 @@ def create_show(page, cluster):
     look(page, "halls")
     follow(hall, "New show")
     page.get_by_label("Currency").select_option("EUR")
-    enter(page, Name="Hamlet", Starts="2031-03-30T02:30", Stalls="1,500", Pit="12,5")
+    enter(page, Name="Hamlet", Starts="2087-03-30T02:30", Stalls="1,500", Pit="12,5")
     press(page, "Save as draft")
     see(page, "There is no 02:30 on that day")
-    enter(page, Starts="2031-03-30T19:30")
+    enter(page, Starts="2087-03-30T19:30")
     press(page, "Save as draft")
     see(page, "without thousands separators")
     enter(page, Stalls="40.10")
@@ -53,7 +53,7 @@ def create_show(page, cluster):
     page.get_by_role("button", name="Finish saving").dblclick()
     see(page, "This is a draft")
     (show,) = cluster.ask("GET", "/events?listed=any&q=Hamlet&consistency=linearizable")["data"]
-    assert show["starts_at"] == "2031-03-30T17:30:00.000Z", show
+    assert show["starts_at"] == "2087-03-30T17:30:00.000Z", show
     assert show["prices"] == {"STALLS": 4010, "PIT": 1250}, show
     assert show["ticket_types"][1]["prices"] == {"STALLS": 2000}, show
     assert (show["status"], show["listed"]) == ("paused", False), show
@@ -101,7 +101,7 @@ def hold_back_seats(page, cluster, event):
 
 def buy_in_presale(page, cluster, event):
     """Its link works before the public sale, and only with the code."""
-    cluster.ask("PATCH", f"/events/{event}", {"on_sale_at": "2031-01-01T00:00:00Z"})
+    cluster.ask("PATCH", f"/events/{event}", {"on_sale_at": "2087-01-01T00:00:00Z"})
     press(page, "Copy link")
     see(page, "The link is copied")
     link = page.evaluate("navigator.clipboard.readText()")
@@ -167,7 +167,7 @@ def sell_at_box_office(page, cluster, event):
 
 def watch_sales(page, cluster, event):
     follow(page, "Shows")
-    see(page, re.compile("Mar 30, 2031.*7:30.PM GMT\\+2"))
+    see(page, re.compile("Mar 30, 2087.*7:30.PM GMT\\+2"))
     look(page, "shows")
     page.get_by_role("link", name="Hamlet Live").click()
     figure(page, "Sold", "2")

@@ -11,18 +11,18 @@ from playwright.sync_api import expect
 
 @pytest.mark.slow
 def test_prices_and_times_change_on_the_ticked_dates(page, theatre):
-    first = theatre.add_show(ends_at="2031-03-28T21:30:00Z")
-    theatre.add_show(starts_at="2031-03-29T14:00:00Z")
-    theatre.add_show(starts_at="2031-03-29T19:30:00Z", status="paused",
+    first = theatre.add_show(ends_at="2087-03-28T21:30:00Z")
+    theatre.add_show(starts_at="2087-03-29T14:00:00Z")
+    theatre.add_show(starts_at="2087-03-29T19:30:00Z", status="paused",
                      prices={"STALLS": 2400, "CIRCLE": 1000})
     # The clocks have gone forward by then.
-    theatre.add_show(starts_at="2031-03-30T18:30:00Z", ends_at="2031-03-30T21:30:00Z")
+    theatre.add_show(starts_at="2087-03-30T18:30:00Z", ends_at="2087-03-30T21:30:00Z")
     theatre.open(page, f"show/{first}/details")
     set_price(page, "Stalls", "30")
-    enter(page, Starts="2031-03-28T20:00", Sales_close="2031-03-28T19:00")
+    enter(page, Starts="2087-03-28T20:00", Sales_close="2087-03-28T19:00")
     press(page, "Save changes")
-    see(page, "Two dates would start on Sat, 29 Mar 2031, 20:00")
-    page.get_by_label("29 Mar 2031, 14:00").uncheck()
+    see(page, "Two dates would start on Sat, 29 Mar 2087, 20:00")
+    page.get_by_label("29 Mar 2087, 14:00").uncheck()
     page.reload()
     see(page, "Change other dates, too")
     look(page, "changing a run")
@@ -41,7 +41,7 @@ def test_prices_and_times_change_on_the_ticked_dates(page, theatre):
 @pytest.mark.slow
 def test_the_page_asks_before_it_replaces_a_dates_own_price(page, theatre):
     first = theatre.add_show()
-    theatre.add_show(starts_at="2031-03-29T14:00:00Z", prices={"*": 1500})
+    theatre.add_show(starts_at="2087-03-29T14:00:00Z", prices={"*": 1500})
     theatre.open(page, f"show/{first}/details")
     set_price(page, "Stalls", "30")
     press(page, "Save changes")
@@ -51,9 +51,9 @@ def test_the_page_asks_before_it_replaces_a_dates_own_price(page, theatre):
 
 @pytest.mark.slow
 def test_a_change_that_stops_in_the_middle_of_a_run_can_be_finished(page, theatre):
-    dates = [theatre.add_show(starts_at=f"2031-03-0{day}T19:30:00Z") for day in "1234"]
+    dates = [theatre.add_show(starts_at=f"2087-03-0{day}T19:30:00Z") for day in "1234"]
     theatre.open(page, f"show/{dates[0]}/details")
-    enter(page, Name="The Storm", Starts="2031-03-01T20:00")
+    enter(page, Name="The Storm", Starts="2087-03-01T20:00")
     theatre.ask("PATCH", f"/events/{dates[2]}", status="ended")
     press(page, "Save changes")
     press(page, "Move these dates")
@@ -68,7 +68,7 @@ def test_a_change_that_stops_in_the_middle_of_a_run_can_be_finished(page, theatr
 @pytest.mark.slow
 def test_a_type_stays_for_the_box_office_only_in_the_whole_run(page, theatre):
     first = theatre.add_show()
-    theatre.add_show(starts_at="2031-03-29T19:30:00Z", ticket_types=[])
+    theatre.add_show(starts_at="2087-03-29T19:30:00Z", ticket_types=[])
     theatre.open(page, f"show/{first}/details")
     press(page, "Add a ticket type")
     enter(page, Name_of_the_type="School", Stalls="9")
@@ -83,7 +83,7 @@ def test_a_type_stays_for_the_box_office_only_in_the_whole_run(page, theatre):
     follow(page, "Details")
     follow(page, "Add dates")
     see(page, "More dates for")
-    enter(page, Starts="2031-04-05T15:00")
+    enter(page, Starts="2087-04-05T15:00")
     press(page, "Save as draft")
     see(page, "This is a draft")
     types = [show["ticket_types"] for show in theatre.shows()]

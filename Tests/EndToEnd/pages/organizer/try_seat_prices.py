@@ -101,7 +101,7 @@ def test_suggested_seats_cost_what_the_selected_ones_did(browser, cluster):
 @pytest.mark.slow
 def test_the_list_of_events_names_no_price_that_no_seat_has(browser, cluster):
     cluster.make_event("Covered", HALL[:1], {"*": 100, "STALLS-A-1..12": 3000, "STALLS-B": 4000},
-                       starts_at="2030-01-01T19:30:00Z")
+                       starts_at="2086-01-01T19:30:00Z")
     with visit(browser, cluster.url) as buyer:
         expect(buyer.get_by_role("link", name="Covered")).to_contain_text("from €30")
 
@@ -113,7 +113,7 @@ def price_seats(page, amount):
 
 def test_seats_are_priced_on_the_map_and_other_dates_keep_their_own_runs(page, theatre):
     first = theatre.add_show()
-    theatre.add_show(starts_at="2031-03-29T19:30:00Z", prices=USUAL | {"STALLS-A-1..5": 1000})
+    theatre.add_show(starts_at="2087-03-29T19:30:00Z", prices=USUAL | {"STALLS-A-1..5": 1000})
     theatre.open(page, f"show/{first}/details")
     press(page, "Price seats on the map")
     choose(page, 4, 9)
@@ -150,7 +150,7 @@ def test_forms_and_copies_keep_seat_keys_where_a_section_has_no_price(page, thea
     press(page, "Price seats on the map")
     look(page, "pricing seats")
     press(page, "Back to the form")
-    enter(page, Starts="2031-04-04T19:30")
+    enter(page, Starts="2087-04-04T19:30")
     set_price(page, "Circle, row L, seat 7", "6")
     press(page, "Save as draft")
     see(page, "is saved")

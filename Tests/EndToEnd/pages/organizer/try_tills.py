@@ -290,7 +290,7 @@ def test_a_refund_stays_with_its_creditor(till, theatre, how):
     first = book(theatre, theatre.add_show(), "Ann", front(1), "cash")
     address, bob = f"/orders/{first['order_id']}", {"user_id": "bob", "holder": {"name": "Bob"}}
     theatre.ask("POST", f"{address}/refunds", amount=500)
-    order = (theatre.ask("PATCH", address, **bob) if how == "handover"
+    order = (theatre.ask("PATCH", address, **bob, keep_tickets=True) if how == "handover"
              else theatre.ask("POST", f"{address}/reissue", **bob))
     page = till(path(order))
     press(page, "Pay out")

@@ -146,7 +146,7 @@ def test_properties_from_before_the_script_win_over_attributes(browser, cluster,
 
 @pytest.mark.slow
 def test_the_map_says_why_an_event_is_not_on_sale(browser, cluster, site):
-    event = cluster.make_event("Later", HALL, {"*": 4500}, on_sale_at="2031-01-01T10:00:00Z")
+    event = cluster.make_event("Later", HALL, {"*": 4500}, on_sale_at="2087-01-01T10:00:00Z")
     with site.showing(browser, cluster.url, element(event), refusals=[404]) as (page, frame):
         expect(frame.locator(".note")).to_contain_text("On sale from")
         assign(page, selected=seats(1))

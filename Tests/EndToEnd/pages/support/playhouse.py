@@ -51,7 +51,7 @@ class Theatre:
 
     def add_show(self, **fields):
         usual = {"name": "The Tempest", "venue_id": self.hall, "currency": "GBP",
-                 "starts_at": "2031-03-28T19:30:00Z", "prices": {"*": 2400}, "ticket_types": TYPES}
+                 "starts_at": "2087-03-28T19:30:00Z", "prices": {"*": 2400}, "ticket_types": TYPES}
         return self.ask("POST", "/events", **usual | fields)["event_id"]
 
     def add_presale(self, event, seats, **terms):

@@ -11,7 +11,7 @@ TYPES = [{"id": "adult", "name": "Adult", "prices": {"STALLS-A": 5000, "PIT": 25
          {"id": "child", "name": "Under 14", "prices": {"STALLS": 2000}},
          {"id": "companion", "name": "Companion", "prices": {"*": 0}}]
 # 19:00 on a Friday in New York is 1:00 on Saturday in Berlin.
-FRIDAY_NIGHT = "2031-01-18T00:00:00Z"
+FRIDAY_NIGHT = "2087-01-18T00:00:00Z"
 NEW_YORK, BERLIN = "America/New_York", "Europe/Berlin"
 TONIGHT = "Ghost Stories Till Dawn"
 

@@ -201,7 +201,8 @@ class Shop(Organization):
         bargain = self.pay(thief, self.hold(thief, show, "buyer-99", ["adult"] * 2))
         self.block(thief, show, seats, True)
         self.cancel(thief, cancelled, refund=0)
-        order = thief.call("PATCH", f"/orders/{taken.order_id}", {"user_id": "buyer-99"}).json
+        change = {"user_id": "buyer-99", "keep_tickets": True}
+        order = thief.call("PATCH", f"/orders/{taken.order_id}", change).json
         expect(order.get("holder"), None)  # Otherwise, erasing the first buyer would miss the name.
         with refused("forbidden"):
             thief.call("POST", "/keys", {"name": "spare", "role": "organizer"})
@@ -225,7 +226,8 @@ class Shop(Organization):
             amounts=dict.fromkeys(lost, 0), reference="amends"))
         (payer,) = {row["user_id"] for row in self.ledger() if row["order_id"] == taken.order_id}
         self.office.call("PATCH", f"/orders/{deeds[3]['order_id']}",
-                         {"user_id": payer, "holder": holder(self.name, payer)})
+                         {"user_id": payer, "keep_tickets": True,
+                          "holder": holder(self.name, payer)})
 
     def erasure(self) -> None:
         """shop: one person is erased"""

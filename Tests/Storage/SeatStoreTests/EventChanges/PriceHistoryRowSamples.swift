@@ -18,6 +18,10 @@ extension RowSample {
                 PriceCategory(name: "Free", price: 0),
             ]
         },
+        RowSample("unreleased event, offset") {
+            $0.events = [event(1, seats: 5)]
+            $0.events[0].content.utcOffsetSeconds = -18_000
+        },
         RowSample("d1aa91a log entry, patch of prices") {
             var row = EventLogRow(
                 eventNumber: 1, at: WallTime(5), owner: nil, action: .eventChanged)

@@ -20,8 +20,9 @@ struct LoggedFields: CommandVisitor {
         self.layout = layout
         if case .shard(_, .amendEvent) = command { showsNil = true }
         command.visit(&self)
-        // These fields name the event, the caller and the expected revision. They aren't changes.
-        members.removeAll { ["event_id", "owner", "seen_revision"].contains($0.key) }
+        // These fields name the event, the caller and the expected revision, or are the leader's.
+        let hidden = ["event_id", "owner", "seen_revision", "utc_offset_seconds"]
+        members.removeAll { hidden.contains($0.key) }
         nameAsInRequests()
         if case .shard(_, .setBlocked(let block)) = command {
             add("blocked", .boolean(block.target == .blocked))

@@ -81,6 +81,9 @@ extension Rendering {
 
     func ticket(_ ticket: TicketView, _ replay: Replay) -> HTTPResponse {
         let isJoin = incoming.endpoint == .joinQueue
+        if isJoin, incoming.isStranger(to: ticket.ticket) {
+            return incoming.problemResponse(.madeWithKey)
+        }
         return incoming.json(isJoin ? .created : .ok, .ticket, ticket) { headers in
             headers.add("Cache-Control", "no-store")
             if isJoin {

@@ -35,8 +35,8 @@ extension RouteGroup {
                 let event: EventID = try request.id(.event)
                 let named = try request.body(UserBody()).user
                 let user = try request.incoming.user(named: named)
-                return .write(
-                    .joinQueue(JoinQueue(event: event, user: user, ticketBits: random())))
+                let bits = request.incoming.provenance.mark(random())
+                return .write(.joinQueue(JoinQueue(event: event, user: user, ticketBits: bits)))
             },
             Route(
                 .readTicket, .get, "/events/{id}/queue/{ticket}",

@@ -104,6 +104,14 @@ extension Rendering {
 
     func wish(_ wish: WishView, _ replay: Replay) -> HTTPResponse {
         let isNew = incoming.endpoint == .makeWish
+        if isNew, replay == .replayed {
+            if incoming.isStranger(toWish: wish.id) {
+                return incoming.problemResponse(.madeWithKey)
+            }
+            if incoming.provenance == .keyed, Provenance(of: wish.id) == .keyless {
+                return incoming.problemResponse(Problem(existing: wish.id, hidesKeyless: true))
+            }
+        }
         var shown = wish
         // The holder is a person's name and email address, so only sellers and the request that
         // created the wish get it. Knowing the wish's id isn't enough, because it can be learned

@@ -33,7 +33,7 @@ extension RouteGroup {
                 let event: EventID = try request.id(.event)
                 let body = try request.body(
                     WishBody(seatsMax: request.configuration.seatsPerRequestMax))
-                var wish = body.command(at: event, bits: random())
+                var wish = body.command(at: event, bits: request.incoming.provenance.mark(random()))
                 wish.user = try request.incoming.user(named: wish.user)
                 return .write(.feature(.wishes(.make(wish))))
             },
@@ -150,8 +150,10 @@ extension WishRefusal {
 }
 
 extension Problem {
-    fileprivate init(existing wish: WishID) {
+    init(existing wish: WishID, hidesKeyless: Bool = false) {
         self.init(.wishExists, "This user already has a different wish for this event.")
+        // A stranger may have made it. If the user took it over, its id would lead to their order.
+        if hidesKeyless, Provenance(of: wish) == .keyless { return }
         members = [JSONValue.Member("wish_id", .string(wish.text))]
     }
 }

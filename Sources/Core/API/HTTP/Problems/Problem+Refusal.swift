@@ -30,7 +30,7 @@ extension Incoming {
         case .notFound(.queue), .notFound(.ticket), .notFound(.draw): routeGroupProblem(refusal)
         case .notFound(let missing): Problem(missing)
         case .seatsUnavailable(let conflicts, let layout): unavailable(conflicts, layout)
-        case .seatsRefused(let isOverLimit): refusedSeats(isOverLimit: isOverLimit)
+        case .seatsRefused(let cause): refusedSeats(cause)
         case .idempotencyKeyReused:
             Problem(
                 .idempotencyKeyReused,
@@ -87,6 +87,9 @@ extension Incoming {
                     + "to give more back, use POST /orders/{id}/refunds")
         case .refundTooHigh(let max):
             .unprocessable("refund", "must be at most \(max), which was paid for these seats")
+        case .feature(.wishes(.exists(let wish))) where isStranger(toWish: wish): .madeWithKey
+        case .feature(.wishes(.exists(let wish))):
+            Problem(existing: wish, hidesKeyless: provenance == .keyed)
         case .feature(.paymentDisputed): .paymentDisputed
         case .feature(.soldByAnother):
             Problem(
@@ -168,12 +171,15 @@ extension Incoming {
     }
 
     /// The problem for a seller who reports a late payment whose seats can't be booked.
-    private func refusedSeats(isOverLimit: Bool) -> Problem {
-        let cause =
-            isOverLimit
-            ? "With these seats, the buyer would have more than max_seats_per_user."
-            : "The seats weren't available when this payment was first reported."
-        var problem = Problem(.seatsUnavailable, "\(cause) Return the money.")
+    private func refusedSeats(_ cause: RefusedReport.Cause) -> Problem {
+        let text =
+            switch cause {
+            case .seatLimit: "With these seats, the buyer would have more than max_seats_per_user."
+            case .showOver: "The payment's lock had ended, and the show was over."
+            case .seatsUnavailable, .holdCommitted, .holdReleased, .eventArchived:
+                "The seats weren't available when this payment was first reported."
+            }
+        var problem = Problem(.seatsUnavailable, "\(text) Return the money.")
         // Shops read this member of every `seats_unavailable`.
         problem.members = [JSONValue.Member("conflicts", .array([]))]
         return problem
@@ -218,6 +224,17 @@ extension HoldOptionError {
                 .paymentPending,
                 "An exchange of this order's seats is being paid for. Wait for it, or release its "
                     + "hold.")
+        case .paidAtOtherEvent:
+            .unprocessable(
+                "paid",
+                "can't be used for money that was paid for another event; name a payment_id of "
+                    + "this event, or report the refund's payout afterwards")
+        case .paidAlready: .unprocessable("paid.reference", "is recorded already")
+        case .ticketsWouldStay:
+            .unprocessable(
+                "user_id",
+                "would leave the former user a working link and tickets; use POST "
+                    + "/orders/{id}/reissue, or add \"keep_tickets\": true")
         case .seatsNotInOrder:
             .unprocessable("exchange.seat_ids", "must be seats of the order, without repetition")
         case .seatsOfAnother:
@@ -225,7 +242,7 @@ extension HoldOptionError {
                 .forbidden, field: "exchange.order_id",
                 "belongs to another user; exchanging its seats requires a key with role organizer")
         case .unknownAllotment, .wrongCode, .allotmentClosed, .allotmentWithoutTime,
-            .tooManyAllotments:
+            .tooManyAllotments, .allotmentForSellers:
             nil
         }
     }
@@ -252,6 +269,10 @@ extension EventChangeError {
         case .offSaleAfterStart:
             .unprocessable(
                 "starts_at", "must not be before off_sale_at until all nodes are upgraded")
+        case .saleEndMissing:
+            .unprocessable(
+                "off_sale_at",
+                "is required if starts_at moves; send the sale's new end, its present one, or null")
         case .endBeforeStart: .unprocessable("ends_at", "must be after starts_at")
         case .startAfterEnd:
             .unprocessable("starts_at", "must be before ends_at; to move the event, send both")

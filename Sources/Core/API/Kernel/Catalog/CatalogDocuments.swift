@@ -69,6 +69,8 @@ extension NamedSchema {
         fields.when(true) {
             $0.list("price_categories", content?.event.priceCategories, .shownCategory)
         }
+        let offset = location?.timeZone == nil ? nil : content?.event.utcOffsetSeconds
+        fields.optional("utc_offset_seconds", offset, as: .integer())
     }
 
     static let refundCounts = ResponseBody<RefundCounts>("RefundCounts") { counts, fields in

@@ -125,7 +125,7 @@ extension NamedSchema {
                 "concert",
                 #"""
                 {"name": "Winter Concert", "venue_id": "ven_03zg0000000000000000000000002",
-                 "starts_at": "2030-01-16T19:30:00Z", "currency": "EUR",
+                 "starts_at": "2099-01-16T19:30:00Z", "currency": "EUR",
                  "prices": {"STALLS": 4500, "*": 3000}, "max_seats_per_user": 4}
                 """#
             )

@@ -38,9 +38,11 @@ extension RouteGroup {
                 let body = try request.body(GoodwillBody())
                 var correction = OrderCorrection(order: order, key: key.text, .refund(body.amount))
                 correction.payment = body.payment
+                correction.paid = body.paid
+                if body.paid != nil { request.incoming.level = .v16 }
                 return .write(.correctOrder(correction))
             },
-        ], documents: [.reissue, .goodwill])
+        ], documents: [.reissue, .goodwill, .paidRefund])
 }
 
 /// `POST /orders/{id}/reissue`
@@ -58,10 +60,24 @@ private struct ReissueBody: RequestBody {
 private struct GoodwillBody: RequestBody {
     var amount: Int64 = 0
     var payment: PaymentID?
+    var paid: PaidRefund?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("amount", &amount, IntegerKind(1...Int64.max))
         fields.nullable("payment_id", &payment, PaymentIDKind())
+        fields.optional("paid", &paid, .object(PaidRefund.blank, .paidRefund))
+    }
+}
+
+extension PaidRefund: RequestBody {
+    mutating func visitFields(_ fields: inout BodyReader) {
+        fields.nullable("method", &method, .id)
+        fields.required("reference", &reference, .id)
+    }
+
+    func check() throws(Problem) {
+        guard method == ObserveRefund.sameMoney else { return }
+        throw .unprocessable("paid.method", "is reserved for two reports of the same money")
     }
 }
 
@@ -83,4 +99,6 @@ extension NamedSchema {
     fileprivate static let goodwill = NamedSchema(
         "RefundRequest", examples: [("restricted_view", #"{"amount": 500}"#)]
     ) { _ in GoodwillBody().schema }
+
+    fileprivate static let paidRefund = NamedSchema("PaidRefund") { _ in PaidRefund.blank.schema }
 }

@@ -78,7 +78,7 @@ extension NamedSchema {
     static let eventChange = NamedSchema(
         "EventChange",
         examples: [
-            ("later", #"{"starts_at": "2030-02-16T19:30:00Z", "prices": {"*": 4000}}"#),
+            ("later", #"{"starts_at": "2099-02-16T19:30:00Z", "prices": {"*": 4000}}"#),
             ("paused", #"{"status": "paused"}"#),
         ]
     ) { EventChangeBody(of: .blank, bounds: $0.holdTTL).schema }

@@ -12,6 +12,7 @@ package enum HealthCode: String, CaseIterable, Sendable {
     case refundsBlocked = "refunds_blocked"
     case underRepair = "under_repair"
     case showInPast = "show_in_past"
+    case showHourDiffers = "show_hour_differs"
     case logInDoubt = "log_in_doubt"
     case memberDown = "member_down"
     case memberHeldBack = "member_held_back"

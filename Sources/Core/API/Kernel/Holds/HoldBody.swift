@@ -123,7 +123,8 @@ extension Request {
             event: event, user: try incoming.user(named: hold.user), key: hold.key,
             seats: hold.seats ?? InlineTexts(),
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
-            options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: random())
+            options: hold.options(mayChangeHands: incoming.isByOrganizer),
+            holdBits: incoming.provenance.mark(random()))
         if let order = new.options?.exchange?.order {
             try configuration.requireOwnGroup(order.group)
         }

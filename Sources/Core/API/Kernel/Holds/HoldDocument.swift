@@ -105,7 +105,11 @@ extension Rendering {
 
     func write(_ hold: HoldView, _ replay: Replay, over response: inout HTTPResponse) {
         let isCreation = incoming.endpoint == .hold
-        if isCreation, let problem = hold.endedProblem {
+        var problem = isCreation ? hold.endedProblem : nil
+        if isCreation, replay == .replayed, incoming.isStranger(to: hold) {
+            problem = incoming.provenance == .keyless ? .madeWithKey : .madeWithoutKey
+        }
+        if let problem {
             response = incoming.problemResponse(problem)
             return
         }

@@ -45,6 +45,7 @@ extension NamedSchema {
             $0.optional("payout_reference", refund?.payoutReference)
             $0.optional("user_id", refund?.creditor?.user)
             $0.optional("holder", refund?.creditor?.holder, .shownHolder)
+            $0.optional("paid_by", refund?.payer == refund?.creditor?.user ? nil : refund?.payer)
         }
     }
 

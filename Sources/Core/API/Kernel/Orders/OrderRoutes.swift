@@ -21,7 +21,7 @@ extension RouteGroup {
             },
             Route(
                 .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .seller,
-                "Hand an order over, or change its annotations", body: .json(.orderChange),
+                "Change an order's annotations, or its user", body: .json(.orderChange),
                 answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .holdReleased]
             ) { request, _ throws(Problem) in
@@ -31,11 +31,10 @@ extension RouteGroup {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
-                return .write(
-                    .giveOrder(
-                        GiveOrder(
-                            order: order, user: change.user, annotations: change.annotations.change)
-                    ))
+                var command = GiveOrder(
+                    order: order, user: change.user, annotations: change.annotations.change)
+                command.mayKeepTickets = change.user == nil || change.keepsTickets == true
+                return .write(.giveOrder(command))
             },
             Route(
                 .cancelOrder, .post, "/orders/{id}/cancel", [.id(OrderID.self)], for: .seller,
@@ -96,15 +95,20 @@ extension RouteGroup {
 /// `metadata` and `holder`), or both.
 private struct OrderChangeBody: RequestBody {
     var user: String?
+    var keepsTickets: Bool?
     var annotations = AnnotationFields()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
         annotations.visit(&fields)
+        fields.optional("keep_tickets", &keepsTickets, .flag)
     }
 
     func check() throws(Problem) {
         guard user != nil || annotations.areGiven else { throw .invalid("user_id", "is missing") }
+        guard user != nil || keepsTickets == nil else {
+            throw .unprocessable("keep_tickets", "needs a user_id")
+        }
     }
 }
 
@@ -153,7 +157,7 @@ extension QueryParameters {
 
 extension NamedSchema {
     fileprivate static let orderChange = NamedSchema(
-        "OrderChange", examples: [("friend", #"{"user_id": "u-2"}"#)]
+        "OrderChange", examples: [("named", #"{"holder": {"name": "A. Buyer"}}"#)]
     ) { _ in OrderChangeBody().schema.with("minProperties", .integer(1)) }
 
     fileprivate static let cancellation = NamedSchema(

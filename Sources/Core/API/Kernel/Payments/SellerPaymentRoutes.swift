@@ -131,10 +131,10 @@ extension NamedSchema {
 }
 
 extension Incoming {
-    /// Adds a warning if a seller reports a payment again with another reference than the recorded
-    /// one, because the buyer may have paid twice. It is no error, because a shop may have several
-    /// references for one charge. The body is parsed again here, so that decoding needn't keep the
-    /// reference for every request.
+    /// Adds a warning if a seller reports a payment again with a reference that isn't recorded,
+    /// because the buyer may have paid twice. That happens until an upgrade is complete, because
+    /// level 15 records no such charge. The body is parsed again here, so that decoding needn't
+    /// keep the reference for every request.
     /// - Returns: the request with the warning, or nil if there is nothing new to warn of.
     package func warningOfSecondCharge(for order: OrderView, body: [UInt8]) -> Incoming? {
         guard endpoint == .purchase || endpoint == .settlePayment, isBySeller,

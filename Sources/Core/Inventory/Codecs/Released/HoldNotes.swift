@@ -2,7 +2,7 @@
 //
 // A hold's row can't gain fields, because millions of them are packed in memory. But it has a list
 // of `AmendmentRecord`s, each with the hash of an idempotency key and the hash of a request. No
-// real key hashes to 0…3, so a record with such a `keyHash` carries an extra fact in its
+// real key hashes to 0…4, so a record with such a `keyHash` carries an extra fact in its
 // `bodyHash`. For example, `keyHash` 1 with `bodyHash` 2 says that the hold was created with two
 // seats and has grown since.
 
@@ -20,6 +20,8 @@ extension AmendmentRecord {
         /// Why the hold could take its seats, such as a turn in the waiting room: a packed
         /// `AdmissionBasis`.
         case admissionBasis = 3
+        /// What the hold cost when it was created, once that has changed.
+        case firstAmount = 4
     }
 
     fileprivate init(_ kind: Extra, _ value: UInt128) {
@@ -29,7 +31,7 @@ extension AmendmentRecord {
     init(optionsDigest: UInt128) { self.init(.options, optionsDigest) }
     init(formerHolder: UInt128) { self.init(.formerHolder, formerHolder) }
 
-    fileprivate var isExtra: Bool { keyHash <= UInt128(Extra.admissionBasis.rawValue) }
+    fileprivate var isExtra: Bool { keyHash <= UInt128(Extra.firstAmount.rawValue) }
 }
 
 extension HoldRow {
@@ -47,6 +49,16 @@ extension HoldRow {
     /// ones.
     package var firstSeats: [SeatIndex] {
         extra(.firstSeatCount).map { Array(requestedSeats.prefix(Int($0))) } ?? requestedSeats
+    }
+
+    /// Whether the hold costs more than at first. A payment must then name its amount, because its
+    /// buyer may not have seen the change.
+    var hasRisen: Bool { extra(.firstAmount).map { $0 < amountToPay } ?? false }
+
+    /// Call this before the amount changes.
+    mutating func recordFirstAmount() {
+        guard extra(.firstAmount) == nil else { return }
+        amendments.append(AmendmentRecord(.firstAmount, UInt128(amountToPay)))
     }
 
     /// Remembers seats that were added later. If there are too many, only the last ones are kept.

@@ -1,8 +1,8 @@
 import Primitives
 
 /// Decides who may hold an allotment's seats, and from when. An allotment is a set of seats that is
-/// kept for buyers who name it, and who know its code if it has one. The kernel knows only its
-/// number, and calls it a *pool*.
+/// kept for buyers who name it, and who know its code if it has one. Without a code and an opening
+/// time, it is kept for sellers. The kernel knows only its number, and calls it a *pool*.
 extension Allotments {
     /// From when these seats may be held. Nil if the event's own opening time applies. Throws if
     /// the allotment has closed.
@@ -25,6 +25,16 @@ extension Allotments {
             })
         else { return nil }
         return max(opensAt, kernel.events[index].row.content.onSaleAt ?? opensAt)
+    }
+
+    /// Throws if only sellers may hold the allotment's seats.
+    func checkBuyer(ofAllotment number: UInt8, _ index: EventIndex, _ level: FeatureLevel)
+        throws(Refusal)
+    {
+        if Mutant.houseSeatsOpen.isPlanted { return }
+        let row = self[index].rows[AllotmentIndex(number: number)]
+        guard level.guardsHouseSeats, row.code == nil, row.opensAt == nil else { return }
+        throw .optionRefused(.allotmentForSellers)
     }
 
     /// Whether all the seats belong to the allotment. Ignores seats that the event doesn't have,

@@ -84,6 +84,27 @@ extension Doors {
         record(row, kernel)
     }
 
+    /// Gives the check-ins of used tickets to the seats that replace them in an exchange. Otherwise
+    /// a guest who changes seats would have a new ticket to pass outside.
+    mutating func passCheckIns(
+        of old: [SeatIndex], from former: OrderIndex, to new: [SeatIndex], of order: OrderIndex,
+        _ kernel: some DoorKernel
+    ) {
+        // A planted bug, which only the simulator can switch on.
+        if Mutant.usedTicketRenewed.isPlanted { return }
+        guard kernel.level.exchangesCheckIns else { return }
+        let event = kernel.orders[order].row.eventIndex
+        let used = old.map { checkIns(of: $0, ofEvent: event) }
+            .filter { $0.orderNumber == former.number && $0.lastVisit != nil }
+        // If there are fewer new seats, guests who are inside come first.
+        let byUrgency = used.filter { $0.inside != nil } + used.filter { $0.inside == nil }
+        for (source, seat) in zip(byUrgency, new) {
+            var row = checkIns(of: seat, ofEvent: event).passed(toOrder: order.number, kernel.level)
+            row.checkIns = source.checkIns.filter { !$0.isDuplicate }
+            record(row, kernel)
+        }
+    }
+
     private enum Ticket {
         case valid(CheckInRow)
         case cancelled(SeatIndex)

@@ -212,7 +212,8 @@ extension WaitingRooms {
         // Below feature level 9, there is no turn clock, and people are admitted even while the
         // sale is paused or over.
         let isSelling =
-            hasTurnClock ? SaleHours(kernel.events[index].row).areOpen(at: now) : event.hasOpened
+            hasTurnClock
+            ? SaleHours(kernel.events[index].row, kernel.level).areOpen(at: now) : event.hasOpened
         let areNumbersKnown = rooms[queue].isDrawn || plan.lobbyStep == .draw
         if room.state == .open, isSelling, areNumbersKnown,
             kernel.events[index].counts.available > 0,

@@ -156,7 +156,7 @@ extension WaitingRooms {
     private func untilSale(
         _ index: EventIndex, from now: WallTime, _ kernel: some WaitingRoomKernel
     ) -> Int64? {
-        let hours = SaleHours(kernel.events[index].row)
+        let hours = SaleHours(kernel.events[index].row, kernel.level)
         let opensAt = max(now, hours.opensAt ?? now)
         return hours.areOpen(at: opensAt) ? (opensAt - now).rawValue / 1_000 : nil
     }

@@ -68,10 +68,10 @@ struct SaleHours: Sendable {
     var opensAt: WallTime?
     var closesAt: WallTime?
 
-    init(_ row: EventRow) {
+    init(_ row: EventRow, _ level: FeatureLevel) {
         isInterrupted = row.terms.map { $0.status != .onSale } ?? false
         opensAt = row.content.onSaleAt
-        closesAt = row.terms?.offSaleAt
+        closesAt = row.content.saleEnd(row.terms?.offSaleAt, level)
     }
 
     func areOpen(at time: WallTime) -> Bool {

@@ -15,7 +15,7 @@ extension WaitingRooms {
     private func turnHours(
         ofEvent index: EventIndex, _ queue: QueueIndex, _ kernel: some WaitingRoomKernel
     ) -> SaleHours {
-        var hours = SaleHours(kernel.events[index].row)
+        var hours = SaleHours(kernel.events[index].row, kernel.level)
         if rooms[queue].row.state == .off { hours.isInterrupted = true }
         return hours
     }

@@ -23,6 +23,34 @@ extension EventShard {
         return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
     }
 
+    /// Refuses to record a refund as paid twice, or if its money may be in a payment of another
+    /// event. That event makes such a refund in a later command, so it would be paid again.
+    func refusal(toRecord paid: PaidRefund, from payment: PaymentID?, _ index: OrderIndex)
+        -> Refusal?
+    {
+        let fees = ordersWithRefundableFees(ofOrder: index).flatMap(keptFees)
+        let sources = (holdings(ofOrder: index) + fees).map { payments[$0.paymentIndex] }
+            .filter { payment ?? $0.row.id == $0.row.id }
+        let isRecorded = sources.flatMap(\.refunds).flatMap(payouts).contains {
+            $0.status != .failed && $0.reference.hasSameUTF8(as: paid.reference)
+        }
+        if isRecorded { return .optionRefused(.paidAlready) }
+        let isElsewhere = sources.contains(where: \.row.isMoved)
+        return isElsewhere ? .optionRefused(.paidAtOtherEvent) : nil
+    }
+
+    /// Settles the refunds that the current command has made, beginning with this number.
+    mutating func recordPayouts(_ paid: PaidRefund, ofRefundsFrom first: UInt64, at now: WallTime) {
+        // A planted bug, which only the simulator can switch on.
+        if Mutant.paidRefundOwed.isPlanted { return }
+        for index in (first..<refunds.endIndex.number).map({ RefundIndex(number: $0) }) {
+            var payout = ObserveRefund(refund: refunds[index].row.id, reference: paid.reference)
+            (payout.status, payout.payoutStatus) = (.paidOut, .succeeded)
+            payout.method = paid.method
+            _ = performPayout(payout, index, paying: refunds[index].row.amount, at: now)
+        }
+    }
+
     /// The order's money, by the payment that holds it.
     private func holdings(ofOrder index: OrderIndex) -> [OrderCredit] {
         let credits = orders[index].row.terms?.credits ?? []

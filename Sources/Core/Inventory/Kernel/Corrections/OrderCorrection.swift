@@ -18,6 +18,8 @@ package struct OrderCorrection: Hashable, Sendable {
     package var action: Action
     /// The only payment from which a refund may take its money. Nil for any.
     package var payment: PaymentID?
+    /// Set if the refund has reached the buyer already, so that it never becomes due.
+    package var paid: PaidRefund?
     package init(order: OrderID, key: String, _ action: Action) {
         self.order = order
         self.key = key
@@ -26,12 +28,35 @@ package struct OrderCorrection: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Failure) { try visitor.added(1, "payment_id", &payment, since: .v15) }
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "payment_id", &payment, since: .v15)
+        try visitor.added(2, "paid", &paid, since: .v16)
+    }
 
     fileprivate var record: CorrectionRecord {
         var record = CorrectionRecord(self)
         if let payment { record.body &+= KeyDigest.of(.correction, payment.text) }
+        if let paid { record.body &+= UInt128(paid.fieldsDigest) << 64 }
         return record
+    }
+}
+
+/// How a person has made a refund before it was recorded, such as in a provider's dashboard.
+package struct PaidRefund: Hashable, Sendable, FieldValue {
+    /// Nil if it is the payment's method.
+    package var method: String?
+    package var reference: String
+    package init(method: String?, reference: String) {
+        self.method = method
+        self.reference = reference
+    }
+
+    package static var blank: Self { Self(method: nil, reference: "") }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Failure) {
+        try visitor.field("method", &method)
+        try visitor.field("reference", &reference)
     }
 }
 
@@ -73,15 +98,17 @@ extension EventShard {
         }
         if row.status == .pending { return .refuse(.paymentPending) }
         if row.hasPledge { return .refuse(.optionRefused(.seatsPledged)) }
-        let refusal =
+        let obstacle =
             switch command.action {
             case .reissue(let reissue): refusal(to: reissue, order: index)
             case .refund where earlier.count >= CorrectionRecord.countMax:
                 Refusal.limitExceeded(.refunds(max: UInt32(CorrectionRecord.countMax)))
-            case .refund(let amount): refusal(toRefund: amount, from: command.payment, index)
+            case .refund(let amount):
+                refusal(toRefund: amount, from: command.payment, index)
+                    ?? command.paid.flatMap { refusal(toRecord: $0, from: command.payment, index) }
             }
         // If an exchange or a reissue has replaced the order, the refusal names the new order.
-        return refusal.map { .refuse(self.refusal(ifReplaced: index) ?? $0) } ?? .perform(index)
+        return obstacle.map { .refuse(refusal(ifReplaced: index) ?? $0) } ?? .perform(index)
     }
 
     private func replay(
@@ -112,7 +139,9 @@ extension EventShard {
             var payment = command.payment
             // A planted bug, which only the simulator can switch on.
             plant(.namedPaymentIgnored) { payment = nil }
+            let first = refunds.endIndex.number
             performRefund(amount, from: payment, key: record.key, ofOrder: index, at: now)
+            if let paid = command.paid { recordPayouts(paid, ofRefundsFrom: first, at: now) }
         }
         advanceRevisions()
         return .order(view(ofOrder: result), .first)

@@ -70,6 +70,8 @@ package struct AmendEvent: Hashable, Sendable {
     package var description, imageURL: String??
     /// Replaces all categories.
     package var priceCategories: [PriceCategory]?
+    /// See `CreateEvent.utcOffsetSeconds`. Only counts beside `startsAt`.
+    package var utcOffsetSeconds: Int64?
     package init(event: EventID) { self.event = event }
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
@@ -78,6 +80,7 @@ package struct AmendEvent: Hashable, Sendable {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
         try visitor.added(2, "public_types", &publicTypes, since: .v11)
         try visitor.added(3, "price_categories", &priceCategories, since: .v15)
+        try visitor.added(4, "utc_offset_seconds", &utcOffsetSeconds, since: .v16)
     }
 }
 
@@ -96,6 +99,8 @@ package enum EventChangeError: Hashable, Sendable {
     case saleAfterStart
     /// The sale would end after the event has begun, which older members refuse.
     case offSaleAfterStart
+    /// The start moves, and the change doesn't say whether the sale's end moves with it.
+    case saleEndMissing
     /// The new end isn't after the event's start.
     case endBeforeStart
     /// The new start isn't before the end, which the change leaves as it is.

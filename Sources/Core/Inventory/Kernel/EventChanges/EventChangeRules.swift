@@ -50,6 +50,12 @@ extension EventShard {
         {
             return .refuse(.eventInvalid(error))
         }
+        var keepsSaleEnd = command.offSaleAt == nil && terms?.offSaleAt != nil
+        // A planted bug, which only the simulator can switch on.
+        plant(.saleEndLeftBehind) { keepsSaleEnd = false }
+        if level.movesSaleEnds, keepsSaleEnd, row.content.startsAt != before.content.startsAt {
+            return .refuse(.eventInvalid(.saleEndMissing))
+        }
         if command.prices != nil,
             let error = row.content.prices.firstError(in: view.content.layout, by: max(level, .v7))
         {
@@ -96,7 +102,7 @@ extension EventShard {
         indexScheduledCancellation(ofEvent: index)
         movePayLaterOrders(ofEvent: index, from: before, at: now)
         if events[index].isCancelled { startWindingUp(ofEvent: index) }
-        let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
+        let hasMoved = level.reportsFormerStarts && row.content.hasMoved(since: before.content)
         let hasNewEnd = level.reportsEndsAndVenues && row.content.endsAt != before.content.endsAt
         // Tells the readers of `GET /changes` whether the end has changed, and the former start.
         let details = EventDetails.change(
@@ -160,7 +166,10 @@ extension AmendEvent {
         if let priceCategories {
             row.content.priceCategories = priceCategories.isEmpty ? nil : priceCategories
         }
-        row.content.startsAt = startsAt ?? row.content.startsAt
+        if let startsAt {
+            row.content.startsAt = startsAt
+            row.content.utcOffsetSeconds = utcOffsetSeconds
+        }
         row.content.endsAt = endsAt ?? row.content.endsAt
         row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes
         // The ticket types for sellers only: the earlier ones and the newly marked ones, without
@@ -187,6 +196,12 @@ extension AmendEvent {
 extension CreateEvent {
     var endsTooEarly: Bool { endsAt.map { $0 <= startsAt } ?? false }
 
+    /// Whether the show starts at another moment, or at another hour of the venue's clocks.
+    fileprivate func hasMoved(since before: CreateEvent) -> Bool {
+        startsAt != before.startsAt
+            || before.utcOffsetSeconds != nil && utcOffsetSeconds != before.utcOffsetSeconds
+    }
+
     func timeError(endingAt end: WallTime?, _ level: FeatureLevel) -> EventChangeError? {
         if let onSaleAt, let end, onSaleAt >= end { return .saleWithoutTime }
         if let onSaleAt, onSaleAt > lastsUntil { return .saleAfterStart }
@@ -197,8 +212,8 @@ extension CreateEvent {
 
 extension EventContent {
     /// Whether the request may take seats although the sale is closed. Sellers may go on after
-    /// `offSaleAt`. But a pause stops them, too, because a restore from a backup pauses all events
-    /// to keep seats from being sold twice.
+    /// the public sale's end. But a pause stops them, too, because a restore from a backup pauses
+    /// all events to keep seats from being sold twice.
     func staysOpen(isBySeller: Bool, _ level: FeatureLevel) -> Bool {
         isBySeller && status == .onSale && level.letsSellersGoOn
     }

@@ -25,6 +25,21 @@ extension CreateEvent {
     /// The event's last moment, as far as it is known.
     var lastsUntil: WallTime { endsAt ?? startsAt }
 
+    /// The assumed length of a show without an end. Its start can't count as its end, because
+    /// latecomers buy and pay at the entrance.
+    private static let usualLength = Milliseconds.seconds(6 * 3_600)
+
+    /// When the show counts as over for its sale.
+    var overAt: WallTime { endsAt ?? startsAt + Self.usualLength }
+
+    /// When the sale to the public ends. Nil if it doesn't.
+    @inline(__always) func saleEnd(_ offSaleAt: WallTime?, _ level: FeatureLevel) -> WallTime? {
+        var endsWithShow = level.endsSalesWithShows
+        // A planted bug, which only the simulator can switch on.
+        plant(.saleOutlastsShow) { endsWithShow = false }
+        return offSaleAt ?? (endsWithShow ? overAt : nil)
+    }
+
     /// The request body's hash, mixed with the terms, for recognising a repeated request. A stored
     /// hash that equals only `bodyHash` also counts as a match, because an earlier version that
     /// ignored the terms may have created the event from the same request.

@@ -169,6 +169,9 @@ extension EventShard {
             setSeat(seat, ofEvent: event, to: .booked, claim: slot)
             didKeep(seat, from: former, to: order)
         }
+        didReplace(
+            terms.exchangedSeats.filter { !holds[slot].row.seats.contains($0) }, of: former,
+            by: holds[slot].row.seats.filter { !terms.exchangedSeats.contains($0) }, of: order)
         takeSeats(
             terms.exchangedSeats, worth: oldWorth, fromOrder: former, for: .exchanged(order),
             at: now)

@@ -13,6 +13,9 @@ package struct GiveOrder: Hashable, Sendable {
     package var order: OrderID
     package var user: String?
     package var annotations: Annotations?
+    /// False if `user` must be the present one, because the request hasn't accepted that a former
+    /// user keeps the link and the tickets. Only the leader sees this, because it isn't logged.
+    package var mayKeepTickets = true
     package init(order: OrderID, user: String?, annotations: Annotations? = nil) {
         self.annotations = annotations
         self.order = order

@@ -82,11 +82,11 @@ extension Inventory {
 
     /// The step that pledges the old seats again, so that a late payment can book a hold that has
     /// ended. Nil if the hold isn't a move, or if the payment couldn't have the seats anyway.
-    /// - Parameter arrival: the time of a seller's report with `refundsIfUnused`. The steps that
-    ///   follow don't carry that field, so the end of the show is checked here.
+    /// - Parameter arrival: the time of a seller's report, and its `refundsIfUnused`. The steps
+    ///   that follow don't carry that field, so the end of the show is checked here.
     package mutating func pledge(
         forLate id: PaymentID, reference: String, method: String? = nil,
-        arrival: WallTime? = nil, by level: FeatureLevel
+        arrival: (at: WallTime, refundsIfUnused: Bool)? = nil, by level: FeatureLevel
     ) -> MoveStep? {
         guard level.pledgesForLatePayments, let shardNumber = shardNumber(id.shard) else {
             return nil
@@ -97,7 +97,11 @@ extension Inventory {
                 !shard.holds[slot].row.status.isLive,
                 var step = shard.pledge(for: shard.holds[slot].row)
             else { return nil }
-            if let arrival, shard.isTooLate(index, at: max(shard.clock, arrival)) { return nil }
+            if let (time, refundsIfUnused) = arrival,
+                shard.isTooLate(index, refundsIfUnused: refundsIfUnused, at: max(shard.clock, time))
+            {
+                return nil
+            }
             var late = LatePayment(
                 hold: RemoteID(step.hold), payment: RemoteID(id), reference: reference)
             if level.relaysProviders { late.method = method }

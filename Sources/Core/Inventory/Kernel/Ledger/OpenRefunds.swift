@@ -35,6 +35,8 @@ package struct OpenRefund: Hashable, Sendable {
     package var paymentReference: String
     package var payoutReference: String?
     package var creditor: Creditor?
+    /// The user who made the payment. A provider's refund goes back to them.
+    package var payer: String
     var isSurplus: Bool
 }
 
@@ -223,7 +225,8 @@ extension EventShard {
             provider: payment.provider, method: payment.method,
             seller: payment.seller.map { Owner($0).name },
             paymentReference: payment.chargeReference,
-            payoutReference: pending?.reference, isSurplus: row.isSurplus)
+            payoutReference: pending?.reference, payer: orders[payment.orderIndex].row.user,
+            isSurplus: row.isSurplus)
     }
 
     /// The part of a due refund that the buyer already has through lost disputes. Their money

@@ -95,11 +95,11 @@ package final class EventContent: Sendable {
         return (former?.first { $0.id == typePrices[typeIndex].id } ?? typePrices[typeIndex]).prices
     }
 
-    /// Whether the organizer has paused or ended the public sale by then.
-    func isClosed(at now: WallTime) -> Bool {
+    /// Whether the public sale is paused, or has ended by then.
+    func isClosed(at now: WallTime, _ level: FeatureLevel) -> Bool {
         guard status == .onSale else { return true }
-        guard let offSaleAt else { return false }
-        return offSaleAt <= now
+        guard let end = event.saleEnd(offSaleAt, level) else { return false }
+        return end <= now
     }
 }
 

@@ -15,12 +15,22 @@ package struct InventoryTotals: Equatable, Sendable {
         }
     }
 
+    /// The start of an event, as its organizer meant it.
+    package struct MeantStart: Equatable, Sendable {
+        package var venue: VenueID
+        package var owner: String
+        package var time: WallTime
+        package var utcOffsetSeconds: Int64
+    }
+
     /// The money of all events together, ignoring currencies.
     package var money = EventMoney()
     /// Must be zero.
     package var unbalancedEvents = 0
     package var ownersOfLiveEvents: Set<String> = []
     package var eventsInPast: [EventInPast] = []
+    /// Those of events that are yet to come, and can still be changed.
+    package var meantStarts: [MeantStart] = []
     package var features = FeatureCounts()
 
     /// The open payments and due refunds that wait for a provider.
@@ -51,8 +61,16 @@ package struct InventoryTotals: Equatable, Sendable {
         guard !shard.events[index].isArchived else { return }
         ownersOfLiveEvents.insert(shard.events[index].row.content.owner)
         shard.count(event: index, in: &features)
-        guard let since = shard.timeOfMoveIntoPast(ofEvent: index) else { return }
         let event = shard.events[index].row.content
+        if let offset = event.utcOffsetSeconds, shard.clock < event.startsAt,
+            shard.events[index].row.terms?.status.isFinal != true
+        {
+            meantStarts.append(
+                MeantStart(
+                    venue: event.venue, owner: event.owner, time: event.startsAt,
+                    utcOffsetSeconds: offset))
+        }
+        guard let since = shard.timeOfMoveIntoPast(ofEvent: index) else { return }
         eventsInPast.append(
             EventInPast(id: event.event, name: event.name, owner: event.owner, since: since))
     }

@@ -146,7 +146,9 @@ extension EventShard {
         let row = holds.row(at: plan.slot)
         let index = row.eventIndex
         guard let content = events[index].content else { throw .notFound(.event) }
-        if content.isClosed(at: now), !content.staysOpen(isBySeller: command.isBySeller, level) {
+        if content.isClosed(at: now, level),
+            !content.staysOpen(isBySeller: command.isBySeller, level)
+        {
             throw .saleClosed(content.status)
         }
         let pool = pool(ofHold: row.number)
@@ -160,6 +162,11 @@ extension EventShard {
             ofSeats: seats, keeping: kept, in: content.layout, index, for: pool, at: now)
         {
             throw refusal
+        }
+        if !command.isBySeller, pool > 0,
+            seats.contains(where: { !kept.contains($0) && events[index].pools.number(of: $0) > 0 })
+        {
+            try checkBuyer(ofPool: pool, ofEvent: index)
         }
         try checkOpening(ofAdded: seats, keeping: kept, for: pool, ofEvent: index, at: now)
         guard plan.seats.count <= command.seatsMax else {
@@ -214,7 +221,9 @@ extension EventShard {
         annotate(holds[slot].row, with: plan.annotations)
         let amount = amount(ofSeats: plan.seats, ofHold: holds[slot].row.number, event: index)
         let isExtended = plan.expiresAt != holds[slot].row.expiresAt
+        let remembersAmount = level.guardsPriceRises && amount != holds[slot].row.amount
         updateHold(slot) { row in
+            if remembersAmount { row.recordFirstAmount() }
             row.recordRequest(forMore: plan.furtherSeats)
             var seats = plan.seats
             plant(.releasedSeatsKept) { seats = row.seats }

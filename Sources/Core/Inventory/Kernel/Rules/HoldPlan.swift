@@ -40,7 +40,7 @@ extension EventShard {
         try checkOpening(of: poolSeats, for: plan.pool, ofEvent: plan.eventIndex, at: now)
         if plan.terms != nil { try checkExchange(of: command, &plan) }
         var isClosed =
-            content.isClosed(at: now)
+            content.isClosed(at: now, level)
             && !content.staysOpen(isBySeller: command.isBySeller, level)
         // A planted bug, which only the simulator can switch on.
         plant(.closedEventSold) { isClosed = false }

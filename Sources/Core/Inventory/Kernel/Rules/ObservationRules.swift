@@ -93,21 +93,10 @@ extension EventShard {
         plant(.lateSuccessTakesSeats) { areSeatsAvailable = true }
         if exceedsSeatLimit(ifBookedLate: hold, at: now) { return .giveBack(index, .seatsTaken) }
         // A seller's report says whether this rule applies, because invoices are paid after shows.
-        if payment.provider != PaymentRow.external, isTooLate(index, at: now) {
+        if payment.provider != PaymentRow.external, isAfterLockAndShow(index, at: now) {
             return .giveBack(index, .seatsTaken)
         }
         return areSeatsAvailable ? .book(index) : .giveBack(index, .seatsTaken)
-    }
-
-    /// Whether the payment's lock has ended and its show is over, so that its buyer had no ticket.
-    func isTooLate(_ index: PaymentIndex, at now: WallTime) -> Bool {
-        if Mutant.pastShowSold.isPlanted { return false }
-        let payment = payments[index].row
-        // A lock ends at its deadline, even if the entry that frees its seats comes later.
-        let hasLapsed = payment.deadlineRule == .free && payment.deadline <= now
-        guard level.refundsAfterShows, !payment.status.isOpen || hasLapsed else { return false }
-        let event = events[orders[orderIndex(ofPayment: index)].row.eventIndex].row
-        return event.payLaterDeadline.map { $0 <= now } ?? false
     }
 
     /// Whether booking a hold that has ended would give its buyer more seats than the event allows.

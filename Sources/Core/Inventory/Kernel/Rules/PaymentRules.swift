@@ -22,14 +22,16 @@ extension EventShard {
         plant(.ownPaymentDriven) { lacksProvider = false }
         return decidePurchase(
             of: command.hold, key: command.key, command.payment, command.order,
-            expecting: command.expectedAmount, lacksProvider: lacksProvider, at: now)
+            expecting: command.expectedAmount, lacksProvider: lacksProvider,
+            chargesBuyer: command.provider != PaymentRow.external, at: now)
     }
 
     /// Decides whether a purchase with this idempotency key starts the payment or repeats an
     /// answer.
     func decidePurchase(
         of hold: HoldID, key: String, _ payment: PaymentID, _ order: OrderID,
-        expecting amount: Int64?, lacksProvider: Bool = false, at now: WallTime
+        expecting amount: Int64?, lacksProvider: Bool = false, chargesBuyer: Bool = false,
+        at now: WallTime
     ) -> Decision<PaymentPlan> {
         guard let slot = findHold(hold) else { return .refuse(refusal(ofMissing: hold)) }
         let row = holds.row(at: slot)
@@ -56,8 +58,11 @@ extension EventShard {
         case .held:
             // The client may expect either amount. They differ in an exchange for cheaper seats,
             // where `amount` is negative and `amountToPay` is zero.
-            var isAsExpected = amount.map { $0 == row.amount || $0 == row.amountToPay } ?? true
-            plant(.expectedAmountIgnored) { isAsExpected = true }
+            var isAsExpected =
+                amount.map { $0 == row.amount || $0 == row.amountToPay }
+                ?? !(chargesBuyer && row.hasRisen)
+            plant(.expectedAmountIgnored) { if amount != nil { isAsExpected = true } }
+            plant(.risenAmountCharged) { if amount == nil { isAsExpected = true } }
             guard isAsExpected else {
                 let currency = events[row.eventIndex].row.content.currency
                 return .refuse(.amountChanged(row.amount, currency))
@@ -149,6 +154,9 @@ extension EventShard {
             book(order, at: now)
             advanceRevisions()
             return .order(view(ofOrder: order), .first)
+        }
+        if command.deadlineRule == .free, level.refusesMoneyAfterShows {
+            updatePayment(index) { $0.endsWithShow = true }
         }
         if command.isPayLater == true { reserve(index, at: now) }
         updateHold(plan.slot) { row in

@@ -20,7 +20,7 @@ extension PaymentRow {
         addedReference?.hasSameUTF8(as: reference) == true
     }
 
-    /// Whether a report with `refundsIfUnused` is about the money that the payment already has.
+    /// Whether a report with a reference is about the money that the payment already has.
     func isSameMoney(as report: SettlePayment) -> Bool {
         var isSameMethod = report.method?.hasSameUTF8(as: method) == true
         // A planted bug, which only the simulator can switch on.

@@ -47,6 +47,16 @@ extension EventShard {
         updatePayment(index) { $0.amount = amount }
     }
 
+    /// Whether the payment is that of a pay-later order that costs more than its hold did at first.
+    func hasRisen(laterPayment index: PaymentIndex) -> Bool {
+        if Mutant.risenAmountCollected.isPlanted { return false }
+        let order = orderIndex(ofPayment: index)
+        guard payments[index].row.reservedUntil != nil, !isArchived(order: order) else {
+            return false
+        }
+        return holds[holdSlot(ofOrder: order)].row.hasRisen
+    }
+
     /// Called when a payment's order has failed. Tells the feed if it was a pay-later order.
     mutating func reportPayLaterRelease(of index: PaymentIndex, at now: WallTime) {
         guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil else { return }
@@ -109,16 +119,12 @@ extension EventShard {
 }
 
 extension EventRow {
-    /// The assumed length of an event without an end. Its start can't be the deadline, because
-    /// latecomers pay at the entrance.
-    private static let usualLength = Milliseconds.seconds(6 * 3_600)
-
     /// When the event is over, and its pay-later orders expire. Nil while the event is postponed,
     /// or its date is probably mistyped.
     var payLaterDeadline: WallTime? {
         if terms?.status == .cancelled { return .zero }
         let isInDoubt = dateHistory?.isPausedEarly == true || dateHistory?.movedIntoPastAt != nil
         if isInDoubt, terms?.status != .ended { return nil }
-        return content.endsAt ?? content.startsAt + Self.usualLength
+        return content.overAt
     }
 }

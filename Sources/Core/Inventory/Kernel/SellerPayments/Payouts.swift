@@ -95,6 +95,21 @@ package struct PayoutView: Hashable, Sendable {
     }
 }
 
+extension Inventory {
+    /// The sum of the payment's payouts that a person may have made at its provider. Those that
+    /// have failed, or went another way such as a transfer, don't count.
+    package func payoutTotal(of id: PaymentID) -> Int64 {
+        read(id.shard) { shard in
+            shard.paymentIndex(id).map { index in
+                let ownWays = [nil, "card", shard.payments[index].row.provider]
+                return shard.payments[index].refunds.flatMap(shard.payouts)
+                    .filter { $0.status != .failed && ownWays.contains($0.method) }
+                    .reduce(0) { $0 + $1.amount }
+            }
+        } ?? 0
+    }
+}
+
 extension EventShard {
     /// The refund's payouts, oldest first.
     func payouts(ofRefund index: RefundIndex) -> [Payout] {
@@ -171,13 +186,14 @@ extension EventShard {
         return owed == nil ? .refundPaid : nil
     }
 
+    /// - Parameter amount: a new payout's amount, if it isn't what the refund still owes.
     mutating func performPayout(
-        _ report: ObserveRefund, _ index: RefundIndex, at now: WallTime
+        _ report: ObserveRefund, _ index: RefundIndex, paying amount: Int64? = nil, at now: WallTime
     ) -> Outcome {
         let row = refunds[index].row
         var all = payouts(ofRefund: index)
         let slot = all.index(for: report) ?? all.count
-        let owed = openRefund(index)?.amount ?? amountBeforeLastDispute(of: row)
+        let owed = amount ?? openRefund(index)?.amount ?? amountBeforeLastDispute(of: row)
         if slot == all.count {
             all.append(Payout(reference: report.reference, amount: owed, key: requestingKey))
         }

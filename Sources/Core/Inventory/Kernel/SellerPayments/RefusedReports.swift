@@ -17,6 +17,7 @@ package struct RefusedReport: Hashable, Sendable {
         case seatsUnavailable = "seats_unavailable"
         /// The buyer would have had more seats than the event allows.
         case seatLimit = "seat_limit"
+        case showOver = "show_over"
         case holdCommitted = "hold_committed"
         case holdReleased = "hold_released"
         case eventArchived = "event_archived"
@@ -70,7 +71,7 @@ extension EventShard {
         let order = orderIndex(ofPayment: index)
         let refusal: Refusal
         switch earlier.cause {
-        case .seatLimit: refusal = .seatsRefused(isOverLimit: true)
+        case .seatLimit, .showOver: refusal = .seatsRefused(earlier.cause)
         case .holdCommitted: refusal = .holdCommitted(orders[order].row.id)
         case .holdReleased: refusal = .holdReleased
         case .eventArchived: refusal = .eventArchived
@@ -80,7 +81,7 @@ extension EventShard {
             let present = self.refusal(toCollect: index) ?? self.refusal(toBook: order, at: now)
             refusal =
                 if case .seatsUnavailable = present { present } else {
-                    .seatsRefused(isOverLimit: false)
+                    .seatsRefused(.seatsUnavailable)
                 }
         }
         let isRecorded =
@@ -95,8 +96,8 @@ extension EventShard {
         let cause: RefusedReport.Cause
         if case .seatsUnavailable = refusal {
             cause = .seatsUnavailable
-        } else if case .seatsRefused = refusal {
-            cause = .seatLimit
+        } else if case .seatsRefused(let reason) = refusal {
+            cause = reason
         } else if case .holdCommitted = refusal {
             cause = .holdCommitted
         } else if case .holdReleased = refusal {

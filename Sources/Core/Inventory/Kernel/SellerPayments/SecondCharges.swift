@@ -4,7 +4,8 @@ import Primitives
 ///
 /// For example, a buyer pays in two tabs, and the shop reports `ch_1` and `ch_2` for one payment,
 /// with `refundsIfUnused`. `ch_1` books the seats. `ch_2` becomes a new payment of the order, whose
-/// refund is due at once. Any further report of either charge changes nothing.
+/// refund is due at once. Any further report of either charge changes nothing. Without that field,
+/// the shop may have two names for one charge, so the refund waits for a review.
 extension EventShard {
     /// The limit for an order's payments that have bought nothing.
     private static let surplusPaymentsMax = 16
@@ -60,6 +61,19 @@ extension EventShard {
             ? .perform(.secondCharge(index)) : .refuse(.holdCommitted(order.row.id))
     }
 
+    /// The same for a report without `refundsIfUnused`, which needn't have a reference.
+    func decidePlainCharge(
+        _ report: SettlePayment, of index: PaymentIndex
+    ) -> Decision<SettlementPlan>? {
+        if Mutant.plainChargeDropped.isPlanted { return nil }
+        let first = payments[index].row
+        guard level.recordsAllCharges, first.status == .succeeded, first.amount > 0,
+            !report.reference.isEmpty, charge(report.reference, beside: index) == nil
+        else { return nil }
+        return isKnown(event: orders[orderIndex(ofPayment: index)].row.eventIndex)
+            ? decideSecondCharge(report, of: index) : .refuse(.notFound(.payment))
+    }
+
     mutating func addSecondCharge(
         _ report: SettlePayment, to index: PaymentIndex, at now: WallTime
     ) {
@@ -75,12 +89,14 @@ extension EventShard {
             key: "\t\(id.text)", token: "", provider: PaymentRow.external, status: .succeeded,
             amount: first.amount, createdAt: now, deadline: now, settledAt: now,
             reference: report.reference, method: report.method ?? "")
-        // A pay-later order belongs to the till that was paid, which doesn't have this money.
-        row.seller = first.reservedUntil == nil ? first.seller : requestingKey
+        // A pay-later order belongs to the till that was paid, which doesn't have this money. And
+        // without `refundsIfUnused`, any seller may report money that they have taken themselves.
+        let isPlain = report.refundsIfUnused != true
+        row.seller = first.reservedUntil == nil && !isPlain ? first.seller : requestingKey
         let second = addPayment(row, keyHash: purchaseKey(order, row))
         postCapture(of: row.amount, to: second, at: now)
         oweAll(ofPayment: second, .secondPayment, at: now)
-        askForReview(of: second, ifSameMoneyAs: index)
+        if isPlain || mayHaveSameMoney(index, as: requestingKey) { askForReview(of: second) }
     }
 
     /// Whether the payment's money may be that of a charge which this key reports. It was reported
@@ -92,11 +108,10 @@ extension EventShard {
             && (lacksReference || first.reporter ?? first.seller != key)
     }
 
-    /// Holds back the refund of a second charge if the same money may have been reported before.
-    mutating func askForReview(of second: PaymentIndex, ifSameMoneyAs index: PaymentIndex) {
+    /// Holds back the refund of a second charge, whose money may have been reported before.
+    mutating func askForReview(of second: PaymentIndex) {
         if Mutant.reviewSkipped.isPlanted { return }
-        guard mayHaveSameMoney(index, as: requestingKey),
-            let refund = payments[second].refunds.first, refunds[refund].row.status == .due
+        guard let refund = payments[second].refunds.first, refunds[refund].row.status == .due
         else { return }
         updateRefund(refund) { $0.wait = .review }
     }

@@ -9,25 +9,59 @@ import Primitives
 extension EventShard {
     // MARK: paid already
 
-    func decidePaidBooking(_ command: BookPaid, at now: WallTime) -> Decision<PaymentPlan> {
+    enum BookingPlan {
+        case book(PaymentPlan)
+        /// The commit is repeated with another reference, so it reports a further charge.
+        case report(SettlePayment, SettlementPlan)
+    }
+
+    func decidePaidBooking(_ command: BookPaid, at now: WallTime) -> Decision<BookingPlan> {
         let decision = decidePurchase(
             of: command.hold, key: command.key, command.payment, command.order,
             expecting: command.expectedAmount, at: now)
-        // A purchase of a hold that is already booked normally gets the order. But if this is new
-        // money, with another key and reference, it is refused, so that the seller returns it.
-        if case .answer(.order(let order, _)) = decision, !isRepeated(command),
-            !hasSellersPayment(command.reference, in: order.id)
-        {
-            return .refuse(.holdCommitted(order.id))
+        switch decision {
+        case .perform(let plan): return decideNewBooking(command, plan)
+        // A purchase of a hold that is already booked normally gets the order, but this is new
+        // money. With another key, it is refused, so that the seller returns it.
+        case .answer(.order(let order, let replay))
+        where !hasSellersPayment(command.reference, in: order.id):
+            guard let first = payment(withKeyOf: command) else {
+                return .refuse(.holdCommitted(order.id))
+            }
+            guard level.recordsAllCharges, command.amount > 0 else {
+                return .answer(.order(order, replay))
+            }
+            return decideFurtherCharge(command, of: first, order.id)
+        // The key belongs to a payment that is still open, whose end says nothing of this money.
+        case .answer(.payment) where level.recordsAllCharges: return .refuse(.idempotencyKeyReused)
+        case .answer(let outcome): return .answer(outcome)
         }
-        guard case .perform(let plan) = decision else { return decision }
+    }
+
+    private func decideFurtherCharge(_ command: BookPaid, of index: PaymentIndex, _ order: OrderID)
+        -> Decision<BookingPlan>
+    {
+        let first = payments[index].row
+        guard first.provider == PaymentRow.external, first.status == .succeeded,
+            (command.amount, command.currency) == (first.amount, currency(ofPayment: index))
+        else { return .refuse(.holdCommitted(order)) }
+        let report = SettlePayment(
+            payment: first.id, isPaid: true, reference: command.reference, method: command.method)
+        guard first.refusedReport(repeatedBy: report.reference) == nil,
+            case .perform(let plan)? = decideSecondCharge(report, of: index)
+        else { return .refuse(.holdCommitted(order)) }
+        return .perform(.report(report, plan))
+    }
+
+    private func decideNewBooking(_ command: BookPaid, _ plan: PaymentPlan) -> Decision<BookingPlan>
+    {
         let hold = holds[plan.slot].row
         let currency = events[hold.eventIndex].row.content.currency
         var isExpectedMoney = hold.amountToPay == command.amount && currency == command.currency
         // A planted bug, which only the simulator can switch on.
         plant(.foreignMoneyTaken) { isExpectedMoney = hold.amountToPay == command.amount }
         guard isExpectedMoney else { return .refuse(.amountMismatch(hold.amountToPay, currency)) }
-        return decision
+        return .perform(.book(plan))
     }
 
     private func hasSellersPayment(_ reference: String, in order: OrderID) -> Bool {
@@ -39,17 +73,26 @@ extension EventShard {
         }
     }
 
-    /// Whether a payment for the hold has the same idempotency key.
-    private func isRepeated(_ command: BookPaid) -> Bool {
-        guard let slot = findHold(command.hold) else { return false }
+    /// The payment for the hold that has the same idempotency key.
+    private func payment(withKeyOf command: BookPaid) -> PaymentIndex? {
+        guard let slot = findHold(command.hold) else { return nil }
         let hold = holds.row(at: slot)
         let key = KeyHash.of(.purchase, eventNumber: hold.eventNumber, hold.user, command.key)
-        return paymentIndex(ofPurchase: key) != nil
+        return paymentIndex(ofPurchase: key)
     }
 
-    mutating func performPaidBooking(_ command: BookPaid, _ plan: PaymentPlan, at now: WallTime)
+    mutating func performPaidBooking(_ command: BookPaid, _ plan: BookingPlan, at now: WallTime)
         -> Outcome
     {
+        switch plan {
+        case .book(let plan): performNewBooking(command, plan, at: now)
+        case .report(let report, let plan): performSettlement(report, plan, at: now)
+        }
+    }
+
+    private mutating func performNewBooking(
+        _ command: BookPaid, _ plan: PaymentPlan, at now: WallTime
+    ) -> Outcome {
         annotate(holds[plan.slot].row, with: command.annotations)
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
         let payment = addPayment(
@@ -109,8 +152,9 @@ extension EventShard {
         if let earlier { return decideRepetition(of: earlier, by: command, index, at: now) }
         guard !isRecorded(command, for: index) else { return replay }
         let decision = decideMoney(command, index, at: now) ?? replay
-        var isAsExpected = (command.expectedAmount ?? payment.amount) == payment.amount
-        plant(.reportedAmountIgnored) { isAsExpected = true }
+        var isAsExpected =
+            command.expectedAmount.map { $0 == payment.amount } ?? !hasRisen(laterPayment: index)
+        plant(.reportedAmountIgnored) { if command.expectedAmount != nil { isAsExpected = true } }
         switch decision {
         case .answer, .perform(.refuse), .perform(.fail): return decision
         case .perform(.book), .perform(.giveBack), .perform(.secondCharge), .perform(.addReference):
@@ -135,10 +179,9 @@ extension EventShard {
             // The payment is already paid, so this is normally a repeated report. But any till may
             // collect a pay-later order. If another one was faster, this one must return the money.
             if refundsIfUnused { return decideSecondCharge(command, of: index) }
-            guard payment.reservedUntil != nil, !isRepeated(command, of: payment) else {
-                return nil
-            }
-            return decideRefusal(ofSecondCashier: command, index)
+            guard payment.reservedUntil != nil else { return decidePlainCharge(command, of: index) }
+            return isRepeated(command, of: payment)
+                ? nil : decideRefusal(ofSecondCashier: command, index)
         }
         if !refundsIfUnused, let refusal = refusal(toCollect: index) {
             return decideRefusal(refusal, of: index)
@@ -147,7 +190,11 @@ extension EventShard {
         case .book:
             // The answer must not promise seats that a cancelled show would take back at once.
             let isCancelled = events[orders[order].row.eventIndex].isCancelled
-            let isUnused = refundsIfUnused && (isCancelled || isTooLate(index, at: now))
+            let isTooLate = isTooLate(index, refundsIfUnused: refundsIfUnused, at: now)
+            if isTooLate, !refundsIfUnused {
+                return decideRefusal(.seatsRefused(.showOver), of: index)
+            }
+            let isUnused = refundsIfUnused && (isCancelled || isTooLate)
             return .perform(isUnused ? .giveBack(index, .seatsTaken) : .book(index))
         case .giveBack(_, let reason)
         where refundsIfUnused || payment.status.isOpen && level.owesSellersMoney:
@@ -177,7 +224,7 @@ extension EventShard {
         guard level.hasFinalReports, row.status != .cancelled,
             exceedsSeatLimit(ifBookedLate: holds[holdSlot(ofOrder: order)].row, at: now)
         else { return .holdReleased }
-        return .seatsRefused(isOverLimit: true)
+        return .seatsRefused(.seatLimit)
     }
 
     mutating func performSettlement(
@@ -204,8 +251,10 @@ extension EventShard {
             let paid = orders[orderIndex(ofPayment: index)].payments.first {
                 payments[$0].row.status == .succeeded && !isSurplus(payment: $0)
             }
-            if command.refundsIfUnused == true, reason == .secondPayment, let paid {
-                askForReview(of: index, ifSameMoneyAs: paid)
+            if command.refundsIfUnused == true, reason == .secondPayment, let paid,
+                mayHaveSameMoney(paid, as: requestingKey)
+            {
+                askForReview(of: index)
             }
         case .secondCharge(let payment):
             index = payment

@@ -75,6 +75,9 @@ package struct CreateEvent: Hashable, Sendable {
     package var description, imageURL: String?
     /// Nil if there are none.
     package var priceCategories: [PriceCategory]?
+    /// How far the venue's clocks were to be ahead of UTC at the start, when that start was set.
+    /// It keeps the hour that was meant if the venue's zone, or that zone's rules, change later.
+    package var utcOffsetSeconds: Int64?
     package var terms = InitialTerms()
     package init(
         event: EventID, owner: String, bodyHash: UInt128, name: String, venue: VenueID,
@@ -99,6 +102,7 @@ package struct CreateEvent: Hashable, Sendable {
     ) throws(Visitor.Failure) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
         try visitor.added(2, "price_categories", &priceCategories, since: .v15)
+        try visitor.added(3, "utc_offset_seconds", &utcOffsetSeconds, since: .v16)
     }
 }
 

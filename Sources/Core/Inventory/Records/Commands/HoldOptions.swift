@@ -95,6 +95,8 @@ package enum HoldOptionError: Hashable, Sendable {
     case unknownSection(Int)
     case unknownAllotment
     case wrongCode
+    /// The allotment has neither a code nor an opening time, so only sellers may hold its seats.
+    case allotmentForSellers
     /// The allotment's seats are no longer sold.
     case allotmentClosed
     /// The allotment would close before it opens.
@@ -109,8 +111,14 @@ package enum HoldOptionError: Hashable, Sendable {
     case otherCurrency
     /// The seats are already being exchanged for a hold of another event, whose payment is open.
     case seatsPledged
+    /// A refund was to be recorded as paid, but another event has the order's money.
+    case paidAtOtherEvent
+    /// A refund was to be recorded as paid, but its reference is that of an earlier payout.
+    case paidAlready
     /// The order doesn't have these seats.
     case seatsNotInOrder
+    /// An order would get another user, while the former one could still use its tickets.
+    case ticketsWouldStay
     /// The seats belong to another user, and only an organizer can give them to somebody else.
     case seatsOfAnother
 }

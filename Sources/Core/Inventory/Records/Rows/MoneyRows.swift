@@ -211,6 +211,9 @@ package struct PaymentRow: Hashable, Sendable {
     package var paidEntry: Int64 = 0
     /// Set for a pay-later order: its deadline, unless the show ends before.
     package var reservedUntil: WallTime?
+    /// True for a seller's lock with a time limit that began at level 16 or later. Earlier ones may
+    /// be invoices, which are paid after the show. Otherwise nil.
+    package var endsWithShow: Bool?
     /// A seller's reports that they have the money, which were refused, so that they must return
     /// it. They are kept so that a repeated report gets the same answer. Oldest first.
     package var refusedReports: [RefusedReport] = []
@@ -270,6 +273,7 @@ extension PaymentRow {
         try visitor.added("refused_reports", &refusedReports, since: .v13)
         try visitor.added("reporter", &reporter, since: .v14)
         try visitor.added("added_reference", &addedReference, since: .v15)
+        try visitor.added("ends_with_show", &endsWithShow, since: .v16)
     }
 }
 

@@ -42,7 +42,7 @@ extension NodeCore {
         guard isSellers,
             let step = pledge(
                 forLate: report.payment, report.reference, method: report.method,
-                arrival: report.refundsIfUnused == true ? stamp : nil)
+                arrival: (stamp, report.refundsIfUnused == true))
         else { return plan }
         // The money has arrived after the hold of an exchange between events ended, so `step` first
         // locks (pledges) the old seats again. The commands that then book the payment don't carry

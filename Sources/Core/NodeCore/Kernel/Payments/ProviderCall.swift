@@ -59,6 +59,7 @@ extension RefundTerms {
         self.init(
             id: refund.id.text, paymentReference: refund.paymentReference, amount: refund.amount,
             currency: refund.currency, settled: settled)
+        paidOut = refund.otherPayouts
     }
 }
 
@@ -178,7 +179,8 @@ extension ProviderCall {
     /// back. Only a payment's first open refund gets a call. If two ran at once, both could count
     /// the same 20 EUR as their own, or one could take the other for a forgotten refund.
     init?(_ call: ProviderCallID, for id: RefundID, in inventory: Inventory, isRestored: Bool) {
-        guard let refund = inventory.refund(id), refund.awaitsProvider else { return nil }
+        guard var refund = inventory.refund(id), refund.awaitsProvider else { return nil }
+        refund.otherPayouts = inventory.payoutTotal(of: refund.payment)
         self.init(id: call, request: .refund(refund))
         guard isRestored else { return }
         // A planted bug, which only the simulator can switch on.

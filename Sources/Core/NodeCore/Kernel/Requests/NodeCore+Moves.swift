@@ -51,7 +51,7 @@ extension NodeCore {
     /// proposed as it is.
     mutating func pledge(
         forLate payment: PaymentID, _ reference: String, method: String? = nil,
-        arrival: WallTime? = nil
+        arrival: (at: WallTime, refundsIfUnused: Bool)? = nil
     ) -> Plan? {
         guard isOurs(payment), let order = inventory.payment(payment)?.order,
             let source = inventory.order(order)?.terms?.move?.order

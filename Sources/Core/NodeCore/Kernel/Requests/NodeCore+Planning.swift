@@ -56,9 +56,7 @@ extension NodeCore {
         case .amendHold(let amendment): plan(amendment)
         case .releaseHold(let hold): proposal(.releaseHold(hold), of: hold, .hold)
         case .purchase(let payment): plan(payment)
-        case .giveOrder(let command):
-            settlement(of: command.order)
-                ?? proposal(.giveOrder(command), of: command.order, .order)
+        case .giveOrder(let command): plan(command)
         case .correctOrder(let command):
             settlement(of: command.order)
                 ?? proposal(.correctOrder(command), of: command.order, .order)
@@ -124,6 +122,20 @@ extension NodeCore {
             return proposal(.shard(hold.event.shard, .hold(command)))
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
         }
+    }
+
+    private mutating func plan(_ request: GiveOrder) -> Plan {
+        if !request.mayKeepTickets, members.featureLevel.guardsHandovers, isOurs(request.order),
+            let user = request.user, let order = inventory.order(request.order),
+            !order.user.utf8.elementsEqual(user.utf8),
+            dryRun(.shard(order.id.shard, .giveOrder(request))) == nil
+        {
+            return .refuse(.optionRefused(.ticketsWouldStay))
+        }
+        var command = request
+        command.mayKeepTickets = true
+        return settlement(of: command.order)
+            ?? proposal(.giveOrder(command), of: command.order, .order)
     }
 
     /// Whether a request with the same idempotency key has been answered before.

@@ -350,10 +350,12 @@ extension WriteOperation {
     /// - whether a wish that is beyond its quota would get seats at once
     /// - whether the old spelling of an idempotency key was used
     /// - whether an issued API key was revoked
+    /// - whether an order would get another user
     fileprivate var needsAllCommitted: Bool {
         if case .hold(let hold) = self { return hold.options?.exchange != nil }
         if case .feature(.wishes(.make(let wish))) = self { return wish.isBeyondQuota }
         if case .remembered = self { return true }
+        if case .giveOrder(let change) = self { return !change.mayKeepTickets }
         guard case .by(let requester, let operation) = self else { return false }
         return requester.issuedKey != nil || operation.needsAllCommitted
     }

@@ -1,4 +1,5 @@
 import CommandSupport
+import SystemIO
 
 /// How a language writes times and money in the mail to buyers. The web pages get their formats
 /// from the browser, whose rules are those of Unicode's CLDR. try_letters.py checks that the mail

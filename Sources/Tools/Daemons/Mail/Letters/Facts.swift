@@ -1,6 +1,7 @@
 import CommandSupport
 import Inventory
 import Primitives
+import SystemIO
 
 /// Everything that the mail daemon has read from the cluster to write one letter. `FactsReader`
 /// collects the facts for a job (a letter that is due), and `LetterWriter` turns them into the
@@ -120,7 +121,7 @@ extension KnownStart {
         }
         let place = Hex.encode(SHA256.first128(Array(words.joined(separator: " ").utf8)))
         self.init(
-            time: show.start, zone: show.zone,
+            time: show.start, zone: show.startZone,
             details: Details(length: show.length, venueDigest: place))
     }
 }

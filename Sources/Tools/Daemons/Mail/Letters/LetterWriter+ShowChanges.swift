@@ -1,5 +1,6 @@
 import Inventory
 import Primitives
+import SystemIO
 
 // The letters about a show's new time or venue. A job only says that these may have changed. The
 // letter compares the show as it is now with what its reader was last told (`KnownStart`). So

@@ -1,6 +1,7 @@
 import CommandSupport
 import Inventory
 import Primitives
+import SystemIO
 
 /// An event with its venue and its seller, as the mail to buyers describes it.
 struct Show {
@@ -17,6 +18,8 @@ struct Show {
     let end: WallTime?
     let localEnd: LocalTime?
     let zone: String?
+    /// The zone that shows the start as it was meant, whatever has happened to `zone` since.
+    let startZone: String?
     let currency: Currency
     let isCancelled: Bool
     /// The venue's name, and the lines of its address.
@@ -34,8 +37,11 @@ struct Show {
         start = event.start
         end = event.end
         zone = event.zone
-        localStart = LocalTime(event.start, in: event.zone)
-        localEnd = event.end.map { LocalTime($0, in: event.zone) }
+        startZone = event.meantZone ?? event.zone
+        let (meant, shown) = (LocalTime(start, in: startZone), LocalTime(start, in: zone))
+        let isAsMeant = shown.zone != nil && shown.readsLike(meant)
+        localStart = isAsMeant ? shown : meant
+        localEnd = event.end.map { LocalTime($0, in: isAsMeant ? event.zone : event.meantZone) }
         currency = event.currency
         typeNames = event.typeNames
         isCancelled = event.status == .cancelled

@@ -94,30 +94,20 @@ extension Reconciliation.Difference {
             return "check whether the buyer is owed the other \(text(0 &- rest)) of the open "
                 + "refunds. If so, refund that there too, and " + run(payouts)
         }
-        guard isExternal else {
-            return "this line stays, because Holdfast would pay a recorded refund again. To free "
-                + "the seats, " + run("cancel \(order) --refund 0 --yes")
-        }
         // A refund can't name a payment of another event.
         if payments.contains(where: { $0.hasMoved && $0.hasSiblings }) {
             return "pay nothing. The order has moved to another event, so to record the loss, "
                 + run(payouts + [dispute("refund-\(charge?.net ?? 0)", .lost, rest, of: only)])
         }
-        return "pay nothing, stop your refund job, and "
-            + run(payouts + refunds(of: rest) + [payout(rest)])
+        return "pay nothing, and " + run(payouts + [paidRefund(of: rest)])
     }
 
-    /// A payout can't be recorded in full for a refund that a lost dispute covers in part, so the
-    /// covered part is a refund of its own.
-    private func refunds(of amount: Int64) -> [String] {
-        let covered = min(amount, only?.lostAmount ?? 0)
+    private func paidRefund(of amount: Int64) -> String {
         // The option is needed only where there is a choice.
         let source = payments.contains(where: \.hasSiblings) ? " --payment \(payment)" : ""
-        // Without its own key, a second refund of the same amount would count as a repetition.
-        let key = "\(payment)-\(payments.sum(\.net))-\(charge?.net ?? 0)"
-        return [covered, amount - covered].filter { $0 > 0 }.enumerated().map { index, part in
-            "refund \(order) \(share(part))\(source) --key \(key)-\(index)"
-        }
+        // Without its own reference, a second refund of the same amount would be a repetition.
+        let reference = "\(payment)-\(payments.sum(\.net))-\(charge?.net ?? 0)"
+        return "refund \(order) \(share(amount))\(source) --paid \(reference)"
     }
 
     private var adviceForDispute: String {

@@ -103,6 +103,12 @@ extension Comparison {
         var fields = lostRecord(of: id)?.state.settings.differing(from: event.settings) ?? []
         plant(.priceForgotten) { fields.removeAll { $0.key == "prices" } }
         guard !fields.isEmpty else { return }
+        // A new start needs the sale's end beside it.
+        if fields.contains(where: { $0.key == "starts_at" }),
+            !fields.contains(where: { $0.key == "off_sale_at" })
+        {
+            fields += event.settings.filter { $0.key == "off_sale_at" && $0.value != .null }
+        }
         let edit = log.last { entry in
             entry.at > feed.restoredAt && !entry.isCreation
                 && fields.contains { entry.changedFields.contains($0.key) }

@@ -9,7 +9,7 @@ import Primitives
 /// charge is reported on it, as the shop would have done. If nobody knows `pay_1`, A-1 is sold
 /// again with the reference `pi_1`. The shop's late report then gets 404, and moves no money.
 extension Comparison {
-    /// How long a show without `ends_at` lasts, as in the core's `payLaterDeadline`.
+    /// How long a show without `ends_at` lasts, as in the core's `overAt`.
     private static let usualShowLength = Milliseconds.seconds(6 * 3_600)
 
     /// - Returns: the ids of the charges that need no other rule.

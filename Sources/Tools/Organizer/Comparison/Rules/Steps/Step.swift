@@ -98,7 +98,12 @@ enum Step {
             ])
         case .refund(_, let amount, _, let payment):
             .fields(["amount": .integer(amount), "payment_id": payment.map(JSONValue.string)])
-        case .give(_, let holder), .reissue(_, let holder, _):
+        case .give(_, let holder):
+            .fields([
+                "user_id": .string(holder.user), "holder": holder.details?.json,
+                "keep_tickets": .boolean(true),
+            ])
+        case .reissue(_, let holder, _):
             .fields(["user_id": .string(holder.user), "holder": holder.details?.json])
         case .annotate(_, let fields), .changeReservation(_, let fields),
             .changeEvent(_, let fields), .changeVenue(_, let fields):
