@@ -1,7 +1,8 @@
 /// A secret as somebody saved it, in a file or a field of the configuration. Editors and other
-/// systems add invisible characters and line endings, which don't belong to the secret. Version 0.1
-/// treats them as part of the secret, except for line feeds at the end of a file. So both readings
-/// are tried for tokens and webhooks, whose senders may have either.
+/// systems add invisible characters and line endings, which don't belong to the secret.
+///
+/// It has two readings, because tokens, webhooks and a provider's settings that were made with
+/// version 0.1 use the secret with those characters. Nothing says which reading a sender has.
 package struct SavedSecret: Hashable, Sendable {
     /// The secret as version 0.1 reads it: the bytes without the line feeds at the end.
     package let bytes: [UInt8]
@@ -22,7 +23,7 @@ package struct SavedSecret: Hashable, Sendable {
 
     private init(_ saved: [UInt8], bytes: [UInt8], _ textBytesMin: Int) {
         self.bytes = bytes
-        let seen = saved.decodedText.map {
+        let seen = saved.textOfSecret.map {
             Array(String(decoding: $0, as: UTF8.self).normalized.utf8)
         }
         text = seen.flatMap { $0.count >= textBytesMin ? $0 : nil } ?? bytes
@@ -42,5 +43,29 @@ package struct SavedSecret: Hashable, Sendable {
             return "UTF-16"
         }
         return "\(position): \(character.title)"
+    }
+}
+
+extension [UInt8] {
+    /// A file of keys or secrets in UTF-8. Nil if it is not text.
+    ///
+    /// Only such files may be in UTF-16, which PowerShell's `>` writes. Refusing one would lock out
+    /// a node or a shop that works with it, and a secret may be any bytes, so no message can tell.
+    package var textOfSecret: [UInt8]? {
+        switch count < 2 ? (0x7F, 0x7F) : (self[0], self[1]) {
+        case (0xFF, 0xFE), (1...0x7F, 0): return utf16 { UInt16($0) | UInt16($1) << 8 }
+        case (0xFE, 0xFF), (0, 1...0x7F): return utf16 { UInt16($0) << 8 | UInt16($1) }
+        default:
+            let text = starts(with: [0xEF, 0xBB, 0xBF]) ? Array(dropFirst(3)) : self
+            return String(validating: text, as: UTF8.self) == nil ? nil : text
+        }
+    }
+
+    private func utf16(_ unit: (UInt8, UInt8) -> UInt16) -> [UInt8]? {
+        guard count.isMultiple(of: 2) else { return nil }
+        let units = stride(from: 0, to: count, by: 2).map { unit(self[$0], self[$0 + 1]) }
+        return String(validating: units.drop { $0 == 0xFEFF }, as: UTF16.self).map {
+            Array($0.utf8)
+        }
     }
 }

@@ -12,14 +12,14 @@ package struct DelimitedText {
     }
 
     private let text: [UInt8]
-    private let separator: UInt8
+    let separator: UInt8
     private var position = 0
     private var line = 1
 
     private static let quote = UInt8(ascii: "\"")
 
     /// - Parameter text: UTF-8.
-    package init(_ text: [UInt8], separator: UInt8) {
+    init(_ text: [UInt8], separator: UInt8) {
         self.text = text
         self.separator = separator
     }
@@ -29,7 +29,13 @@ package struct DelimitedText {
         guard position < text.count else { return nil }
         var record = Record(line: line, cells: [])
         while true {
-            record.cells.append(cell(&record.hasUnclosedQuote))
+            let cell = cell(&record.hasUnclosedQuote)
+            // One cell beyond the limit is enough to refuse the line.
+            if record.cells.count <= PlanLimits.columns {
+                record.cells.append(cell)
+            } else if !cell.isEmpty {
+                record.cells[PlanLimits.columns] = cell
+            }
             guard position < text.count, text[position] == separator else { break }
             position += 1
         }
@@ -88,5 +94,44 @@ package struct DelimitedText {
         guard position < text.count else { return }
         position += text[position...].starts(with: "\r\n".utf8) ? 2 : 1
         line += 1
+    }
+}
+
+extension DelimitedText {
+    static let separators = Array(",;\t|".utf8)
+    /// How many lines of titles and notes may precede the header.
+    static let titleLinesMax = 100
+
+    /// Finds a table's header and its separator. Every table is opened in this way.
+    /// - Parameter score: rates a line's cells as a header, or gives nil. The highest score wins,
+    ///   and among equals, the first line with the most usual separator.
+    /// - Returns: the header, and a reader of the lines below it. Nil if no line has a score.
+    package static func header(in text: [UInt8], score: ([String]) -> Int?) throws(PlanErrors)
+        -> (record: Record, body: DelimitedText)?
+    {
+        let lineCount = zip(text, text.dropFirst()).count {
+            $0 > 0x0D && ($1 == 0x0A || $1 == 0x0D)
+        }
+        guard lineCount <= PlanLimits.lines else {
+            throw PlanErrors("the file has \(lineCount) lines; the limit is \(PlanLimits.lines)")
+        }
+        var best: (score: Int, record: Record, body: DelimitedText)?
+        for separator in separators {
+            var reader = DelimitedText(text, separator: separator)
+            for _ in 0..<titleLinesMax {
+                guard let record = reader.next() else { break }
+                guard let score = score(record.cells.map(\.excerpt.cellText)),
+                    score > best?.score ?? .min
+                else { continue }
+                best = (score, record, reader)
+            }
+        }
+        guard let (_, record, body) = best else { return nil }
+        guard record.cells.count <= PlanLimits.columns else {
+            throw PlanErrors(
+                "has more than \(PlanLimits.columns) columns",
+                at: .init(line: record.line, field: "header"))
+        }
+        return (record, body)
     }
 }

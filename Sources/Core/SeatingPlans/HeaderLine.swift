@@ -11,23 +11,23 @@ struct HeaderLine {
     private(set) var chosen: [Column: Int] = [:]
     /// The indexes of the columns that aren't read at all.
     private(set) var ignored: Set<Int> = []
-    /// Whether the reader returns the lines below, so that their other columns can be read.
+    /// Whether the table has prices for a venue that exists. The reader then returns its lines, and
+    /// doesn't ask whether they would make a good hall.
     var keepsLines = false
 
-    private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
-    /// How many lines of notes may precede the header.
-    private static let linesMax = 100
-    /// The most columns, which is as many as a spreadsheet has.
-    private static let columnsMax = 16_384
-
-    init(in text: [UInt8], overrides: [ColumnOverride]) throws(PlanErrors) {
+    /// - Parameter isPrice: whether a cell names the prices, in a table that must have them.
+    init(
+        in text: [UInt8], overrides: [ColumnOverride], isPrice: (String) -> Bool = { _ in false }
+    ) throws(PlanErrors) {
         // The index of the seats' column, if the user gave it by number. Then no header is needed.
         let seatsIndex = [Column.seat, .standing, .quantity].lazy.compactMap { column in
             overrides.first { $0.column == column }
         }.first?.index
+        let named = try DelimitedText.header(in: text) {
+            Self.score(of: $0, overrides, mayBeAbsent: seatsIndex != nil, isPrice)
+        }
         guard
-            let (record, separator) = Self.byNames(
-                in: text, overrides, mayBeAbsent: seatsIndex != nil)
+            let (record, separator) = named.map({ ($0.record, $0.body.separator) })
                 ?? seatsIndex.flatMap({ Self.byPosition(in: text, ofSeats: $0) })
         else {
             let names = overrides.filter { $0.index == nil }.map { "\"\($0.name.excerpt)\"" }
@@ -37,11 +37,7 @@ struct HeaderLine {
         }
         self.separator = separator
         number = record.line
-        cells = record.cells.prefix(Self.columnsMax).map(\.cellText)
-        guard record.cells.count <= Self.columnsMax else {
-            throw PlanErrors(
-                "has \(record.cells.count) columns; the limit is \(Self.columnsMax)", at: location)
-        }
+        cells = record.cells.map(\.cellText)
         for override in overrides { try apply(override) }
     }
 
@@ -102,38 +98,33 @@ struct HeaderLine {
     private static func firstRecords(of text: [UInt8], _ separator: UInt8) -> [DelimitedText.Record]
     {
         var records = DelimitedText(text, separator: separator)
-        return (0..<linesMax).compactMap { _ in records.next() }
+        return (0..<DelimitedText.titleLinesMax).compactMap { _ in records.next() }
     }
 
-    /// Finds the line that names the most columns, with any separator.
+    /// The line that names the most columns is the header.
     /// - Parameter mayBeAbsent: whether the table may have no header.
-    private static func byNames(in text: [UInt8], _ overrides: [ColumnOverride], mayBeAbsent: Bool)
-        -> (DelimitedText.Record, UInt8)?
-    {
-        var best: (score: (Int, Int), record: DelimitedText.Record, separator: UInt8)?
-        let named = overrides.filter { $0.index == nil && !$0.name.isEmpty }
-        for separator in separators {
-            for record in firstRecords(of: text, separator) {
-                let cells = record.cells.prefix(columnsMax).map(\.cellText)
-                // `Row 1,Seat 1` is a seat, not a header.
-                let names = cells.filter { !$0.hasNumberInName }.compactMap(Column.named)
-                let given = named.filter { !$0.matches(in: cells).isEmpty }
-                let count = Set(names.map(\.column) + given.compactMap(\.column)).count
-                guard !given.isEmpty || names.contains(where: { $0.rank < .ambiguous }) else {
-                    continue
-                }
-                // In a table that may have no header, `A,1,wheelchair` is a seat too, although
-                // `wheelchair` is a known name.
-                if mayBeAbsent, count < 2, given.isEmpty, cells.contains(where: \.hasNumberInName) {
-                    continue
-                }
-                // The line with the most roles wins. A line with only one may be a title such as
-                // "Seats", so among those, the line with the most cells wins.
-                let score = (count, count == 1 ? record.cells.count : 0)
-                if score > best?.score ?? (0, 0) { best = (score, record, separator) }
-            }
+    private static func score(
+        of cells: [String], _ overrides: [ColumnOverride], mayBeAbsent: Bool,
+        _ isPrice: (String) -> Bool
+    ) -> Int? {
+        // `Row 1,Seat 1` is a seat, not a header.
+        let names = cells.filter { !$0.isEmpty && !$0.hasNumberInName }.compactMap(Column.named)
+        let given = overrides.filter {
+            $0.index == nil && !$0.name.isEmpty && !$0.matches(in: cells).isEmpty
         }
-        return best.map { ($0.record, $0.separator) }
+        let count = Set(names.map(\.column) + given.compactMap(\.column)).count
+        guard count > 0,
+            !given.isEmpty || names.contains(where: { $0.rank < .ambiguous })
+                || cells.contains(where: isPrice)
+        else { return nil }
+        // In a table that may have no header, `A,1,wheelchair` is a seat too, although `wheelchair`
+        // is a known name.
+        if mayBeAbsent, count < 2, given.isEmpty, cells.contains(where: \.hasNumberInName) {
+            return nil
+        }
+        // A line with only one role may be a title such as "Seats", so among those, the line with
+        // the most cells wins.
+        return count == 1 ? cells.count : count * (PlanLimits.columns + 1)
     }
 
     /// Finds the header of a table without known names, given the index of the seats' column. The
@@ -144,7 +135,7 @@ struct HeaderLine {
     {
         // Choose the separator that splits the most lines. `max` keeps the first of equals, so
         // reversing makes the comma lose a tie, as it should in `A;1,3,5`.
-        let tables = separators.reversed().map { separator in
+        let tables = DelimitedText.separators.reversed().map { separator in
             (separator, firstRecords(of: text, separator).filter { $0.cells.count > 1 })
         }
         guard let (separator, records) = tables.max(by: { $0.1.count < $1.1.count }),

@@ -31,19 +31,19 @@ package struct PlanFile: Sendable {
         _ bytes: [UInt8], overrides: [ColumnOverride] = [], drawingError: DrawingCheck
     ) throws(PlanErrors) {
         let text = try FileText(bytes)
-        let encoding = [text.note].compactMap(\.self)
+        guard !text.isBlank else { throw PlanErrors("the file is empty") }
         guard text.isJSON else {
-            let table = try Self.table(text.bytes, overrides)
+            let table = try TableReader.read(text.bytes, overrides: overrides, keepsLines: false)
             format = .table
             plan = table.plan
-            readingNotes = encoding + table.notes.map(\.lineForTerminal)
+            readingNotes = table.notes.map(\.lineForTerminal)
             columns = table.columns
             return
         }
         guard overrides.isEmpty else {
             throw PlanErrors("this is JSON, not a table, so it has no columns; remove --column")
         }
-        let document = try Self.json(text.bytes)
+        let document = try text.json()
         // pretix's API wraps the plan in an object with other data.
         if let plan = [document, document["layout"]].compactMap(\.self).first(where: {
             $0["zones"] != nil
@@ -51,15 +51,17 @@ package struct PlanFile: Sendable {
             let read = try PretixReader.read(plan)
             format = .pretix
             self.plan = read.plan
-            readingNotes = encoding + read.notes
+            readingNotes = read.notes
         } else if document["sections"] != nil {
             let read = try VenueReader.read(document)
             format = .venue
             plan = read.plan
-            readingNotes = encoding + read.notes
+            readingNotes = read.notes
             try plan.drawing?.check(as: plan.sections, refusalReason: drawingError)
         } else {
-            throw ForeignFormat.refusal(of: document)
+            throw PlanErrors(
+                "this is JSON, but not a seating plan with \"zones\" or \"sections\"; bring a "
+                    + "table (CSV) with the columns Section, Row and Seat")
         }
     }
 
@@ -67,28 +69,5 @@ package struct PlanFile: Sendable {
     /// their seats first.
     package mutating func sellFirst(_ sections: [String]) throws(PlanErrors) {
         try plan.sellFirst(sections)
-    }
-
-    static func table(
-        _ bytes: [UInt8], _ overrides: [ColumnOverride], keepsLines: Bool = false
-    ) throws(PlanErrors) -> TableReader.Table {
-        do {
-            return try TableReader.read(bytes, overrides: overrides, keepsLines: keepsLines)
-        } catch {
-            throw ForeignFormat.refusal(ofText: bytes) ?? error
-        }
-    }
-
-    private static func json(_ bytes: [UInt8]) throws(PlanErrors) -> JSONValue {
-        do {
-            return try JSONValue(parsing: bytes, dialect: .configuration)
-        } catch {
-            if let normalized = normalizedJSON(bytes),
-                let document = try? JSONValue(parsing: normalized, dialect: .configuration)
-            {
-                return document
-            }
-            throw PlanErrors("this is not valid JSON: \(error.explanation(in: bytes))")
-        }
     }
 }

@@ -15,8 +15,14 @@ package enum PlanLimits {
     package static let shapes = 2_000
     package static let points = 500
     package static let shapeText = 100
-    /// The largest file, far more than a venue with a million seats needs.
-    static let fileBytes = 256 * 1_024 * 1_024
+    /// The largest file of seats, prices or orders. A million seats need half of it.
+    package static let fileBytes = 64 << 20
+    /// The most lines of a table that aren't empty: one for each seat, and some for titles.
+    static let lines = seats + 1_000
+    /// The most columns, which is as many as a spreadsheet has.
+    static let columns = 16_384
+    /// The most values in JSON. A seat in a pretix plan has about ten.
+    static let jsonValues = 8_000_000
     /// Reading stops after this many errors, because every few bytes of a file may be wrong.
     static let errorCount = 1_000
 

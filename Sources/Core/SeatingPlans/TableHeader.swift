@@ -96,7 +96,8 @@ struct TableHeader {
     /// such as `1 a 12`, because "a" means "and" in these languages, but "to" in others.
     let isCzech: Bool
 
-    init(_ source: HeaderLine) throws(PlanErrors) {
+    /// - Parameter needsSeats: false for a list of prices, which may name only sections or rows.
+    init(_ source: HeaderLine, needsSeats: Bool = true) throws(PlanErrors) {
         self.source = source
         isCzech = source.cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) }
         var errors = assignColumns()
@@ -117,7 +118,7 @@ struct TableHeader {
                 }
             }
         }
-        if errors.isEmpty, let missingColumnMessage {
+        if errors.isEmpty, needsSeats, let missingColumnMessage {
             errors = [makeError(nil, missingColumnMessage)]
         }
         guard errors.isEmpty else { throw PlanErrors(errors).with(columns: readings()) }

@@ -155,7 +155,7 @@ struct TableReader {
         // If reading has stopped early, the remaining lines might have resolved these errors.
         if !isStopped {
             endHeading()
-            for lineError in loneNumbers.errors {
+            for lineError in loneNumbers.errors where !header.source.keepsLines {
                 builder.recordError(
                     lineError.message, value: lineError.value, at: lineError.location)
             }
@@ -241,7 +241,10 @@ struct TableReader {
         defer { loneNumbers.read(line, seats: found, rows: rows.map { [section.id, $0] }) }
         let seats = try line.seats(inEachOf: rows, &budget)
         found = seats
-        try separating.read(line, section: section.id, rows: rows, seats: seats.places.seatCount)
+        if !header.source.keepsLines {
+            try separating.read(
+                line, section: section.id, rows: rows, seats: seats.places.seatCount)
+        }
         shared.read(line, section: section.id, rows: rows)
         if let label = seats.doubtfulLabel {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")

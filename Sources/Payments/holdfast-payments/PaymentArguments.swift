@@ -220,7 +220,7 @@ struct PaymentArguments {
 
     /// The file's non-empty lines, trimmed.
     private func lines(_ path: String) throws -> [[UInt8]] {
-        let text = try readFile(path).decodedText ?? []
+        let text = try readFile(path).textOfSecret ?? []
         return text.split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }.compactMap {
             let isBlank = { (byte: UInt8) in byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t")
             }

@@ -107,11 +107,19 @@ package enum FileSystem {
 }
 
 /// Reads a whole file, opening it read-only. Use it for files that this program must not write.
-package func readFile(_ path: String) throws(SystemError) -> [UInt8] {
+/// - Parameter bytesMax: a larger file is refused before it is read, and a pipe when it gets there.
+package func readFile(_ path: String, bytesMax: Int = 256 << 20) throws(SystemError) -> [UInt8] {
     let descriptor = Descriptor(
         owning: try checked("open \(path)") { open(path, O_RDONLY | O_CLOEXEC) })
     let number = descriptor.rawValue
+    var tooLarge: SystemError {
+        SystemError(operation: "read \(path), whose limit is \(bytesMax >> 20) MiB", errno: EFBIG)
+    }
+    var status = stat()
+    try checked("stat \(path)") { fstat(number, &status) }
+    guard status.st_size <= bytesMax else { throw tooLarge }
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(status.st_size)
     // Not zeroed, because a node reads its memory's figures twenty times a second.
     let chunk = UnsafeMutableRawBufferPointer.allocate(byteCount: 64 * 1_024, alignment: 1)
     defer { chunk.deallocate() }
@@ -119,6 +127,7 @@ package func readFile(_ path: String) throws(SystemError) -> [UInt8] {
         let count = uninterrupted { read(number, chunk.baseAddress, chunk.count) }
         guard count >= 0 else { throw systemError("read \(path)", errno) }
         guard count > 0 else { return bytes }
+        guard count <= bytesMax - bytes.count else { throw tooLarge }
         bytes.append(contentsOf: chunk[..<count])
     }
 }

@@ -141,7 +141,7 @@ package final class ClusterClient {
     private static func authorization(
         by file: [UInt8], in path: String
     ) throws(CommandError) -> HTTPHeaderValue {
-        let text = file.decodedText ?? file
+        let text = file.textOfSecret ?? file
         let stray = TextPosition(
             in: text,
             ofFirst: { character in

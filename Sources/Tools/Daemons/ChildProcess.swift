@@ -1,4 +1,3 @@
-import CLinux
 import CommandSupport
 import Glibc
 import Primitives
@@ -19,7 +18,7 @@ final class ChildProcess {
     }
 
     let beganAt = SystemClock.monotonicNow()
-    private var pid: pid_t = 0
+    private let process: Subprocess
     private let captureFile: UnsafeMutablePointer<FILE>
     private let timeout: Milliseconds
     private let hasOwnGroup: Bool
@@ -44,11 +43,18 @@ final class ChildProcess {
         guard fwrite(bytes, 1, bytes.count, input) == bytes.count, fflush(input) == 0,
             lseek(fileno(input), 0, SEEK_SET) == 0, let captureFile = tmpfile()
         else { throw Self.failure("a temporary file", errno) }
+        do {
+            process = try Subprocess(
+                [program] + arguments,
+                streams: [STDIN_FILENO: fileno(input), stream.rawValue: fileno(captureFile)],
+                hasOwnGroup: hasOwnGroup)
+        } catch {
+            fclose(captureFile)
+            throw Self.failure(program, error.errno)
+        }
         self.captureFile = captureFile
         self.timeout = timeout
         self.hasOwnGroup = hasOwnGroup
-        let code = start([program] + arguments, reading: fileno(input), keeping: stream)
-        guard code == 0 else { throw Self.failure(program, code) }
     }
 
     deinit { fclose(captureFile) }
@@ -57,46 +63,23 @@ final class ChildProcess {
     /// running after `span`.
     func end(within span: Milliseconds, keeping bytesMax: Int = keptBytesMax) -> End? {
         let end = SystemClock.monotonicNow() + span
-        var status: Int32 = 0
-        while waitpid(pid, &status, WNOHANG) == 0 {
+        var ending = process.poll()
+        while ending == nil {
             if SystemClock.monotonicNow() > beganAt + timeout {
-                kill(hasOwnGroup ? -pid : pid, SIGKILL)
+                kill(hasOwnGroup ? -process.pid : process.pid, SIGKILL)
             }
             if SystemClock.monotonicNow() > end { return nil }
             usleep(1_000)
+            ending = process.poll()
         }
-        // wait(2): the low seven bits are the signal, the next byte the exit code.
-        guard status & 0x7f == 0 else { return .killed }
+        guard case .exited(let code) = ending else { return .killed }
         let size = max(0, lseek(fileno(captureFile), 0, SEEK_END))
         var bytes = [UInt8](repeating: 0, count: min(size, bytesMax))
         let count = max(0, pread(fileno(captureFile), &bytes, bytes.count, 0))
-        return .exited(status >> 8, Array(bytes[..<count]))
+        return .exited(code, Array(bytes[..<count]))
     }
 
     private static func failure(_ subject: String, _ code: Int32) -> CommandError {
-        CommandError("\(subject): \(String(cString: strerror(code)))")
-    }
-
-    /// Spawns the program with default signal handling, so that it doesn't inherit this process's
-    /// blocked signals. Returns 0 or an errno.
-    private func start(_ command: [String], reading input: Int32, keeping stream: Stream) -> Int32 {
-        var (actions, attributes) = (posix_spawn_file_actions_t(), posix_spawnattr_t())
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO)
-        posix_spawn_file_actions_adddup2(&actions, fileno(captureFile), stream.rawValue)
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        var (none, all) = (sigset_t(), sigset_t())
-        sigemptyset(&none)
-        sigfillset(&all)
-        posix_spawnattr_setsigmask(&attributes, &none)
-        posix_spawnattr_setsigdefault(&attributes, &all)
-        let group = hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0
-        posix_spawnattr_setflags(
-            &attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | group))
-        let argv = command.map { (argument: String) in strdup(argument) }
-        defer { for argument in argv { free(argument) } }
-        return posix_spawn(&pid, command[0], &actions, &attributes, argv + [nil], environ)
+        CommandError("\(subject): \(SystemError.text(code))")
     }
 }

@@ -17,15 +17,15 @@ package enum EventCommand {
     ).repeatable
     private static let settings: [Parameter] = [
         .option(
-            "--prices FILE", "a table of the venue's seats, with a column of prices.",
+            "--prices FILE", "a table of sections, rows or seats, with a column named Price.",
             "A column of categories names them. --price applies on top"),
         .option(
             "--column NAME=ROLE", "how to read a column of that table, as for `venue add`.",
-            "The role may also be price"
-        ).repeatable,
+            "The role may also be price, price_cents or category"
+        ).repeatable, InputFile.encoding,
         .option("--ends TIME", "end of the event, until which it counts as running; none: unknown"),
         .option("--on-sale TIME", "start of the sale; none: immediately"),
-        .option("--off-sale TIME", "end of the sale to the public; none: no end"),
+        .option("--off-sale TIME", "end of the sale to the public; none: with the show"),
         .option("--max-seats N", "most seats per user; none: no limit"),
         .option(
             "--hold-seconds A,B,C",

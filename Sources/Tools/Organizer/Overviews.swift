@@ -6,6 +6,9 @@ import Primitives
 // The API's documents, decoded for the commands that list and show them. Decoding never fails,
 // because these commands print whatever a node has sent. Commands that repair or import orders use
 // the types in OrderState.swift instead.
+//
+// Neither uses the Swift client's generated types. Those would link Foundation into a node, and
+// they refuse a whole document for one missing field, which a shop's saved records often have.
 
 /// A time as a document has it. The API writes RFC 3339 in UTC, whose texts sort like the times.
 /// A shop's own records may use another format, so the text is compared and printed as it is.

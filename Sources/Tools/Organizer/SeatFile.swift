@@ -21,7 +21,7 @@ struct SeatFile {
         do { overrides = try ColumnOverride.parse(arguments.values("--column")) } catch {
             throw CommandError.misused("--column \(error.errors[0])")
         }
-        let bytes = try Self.bytes(at: path)
+        let bytes = try InputFile.bytes(at: path, encoding: arguments.value("--encoding"))
         do throws(PlanErrors) {
             file = try PlanFile(bytes, overrides: overrides, drawingError: drawingError)
             try file.sellFirst(arguments.values("--first"))
@@ -29,13 +29,9 @@ struct SeatFile {
             throw Self.failure(error, of: path, arguments.form)
         }
         name = arguments.value("--name") ?? file.plan.name ?? Self.name(of: path)
-        let document = try? JSONValue(parsing: bytes, dialect: .configuration)
+        let document = file.format == .venue ? try? FileText(bytes).json() : nil
         timeZone = arguments.value("--time-zone") ?? document?["time_zone"]?.text
         address = document?["address"]?.text
-    }
-
-    static func bytes(at path: String) throws -> [UInt8] {
-        try readFile(path == "-" ? "/dev/stdin" : path)
     }
 
     /// The file's name, without its folders and its extension.

@@ -18,7 +18,7 @@ package struct VenueCommand {
         "such as Europe/Berlin. Buyers see the times of the venue's events in this zone")
     /// The parameters of `check` and `add`.
     private static let reading: [Parameter] = [
-        file,
+        file, InputFile.encoding,
         .option("--name NAME", "the venue's name; by default the plan's, or the file's"),
         timeZone,
         .option(
@@ -70,7 +70,7 @@ package struct VenueCommand {
                 ], action: add),
             .client(
                 "draw", "replace a venue's drawing with the file's, also during a sale",
-                parameters: [.positional("VENUE"), Self.file],
+                parameters: [.positional("VENUE"), Self.file, InputFile.encoding],
                 examples: ["holdfast venue draw ven_… plan.json"], action: draw),
             .client(
                 "edit", "change a venue's name or time zone",

@@ -4,12 +4,7 @@ import SystemIO
 /// A copy of this program that runs seeds, and reports through a pipe. If an invariant crashes it,
 /// this process survives and reports the seed.
 final class ChildProcess {
-    enum Ending: Hashable {
-        case exited(Int32)
-        case signalled(Int32)
-    }
-
-    private let pid: pid_t
+    private let process: Subprocess
     let output: Int32
     /// Output that doesn't make a whole line yet.
     private var rest: [UInt8] = []
@@ -18,28 +13,12 @@ final class ChildProcess {
         var pipes: [Int32] = [0, 0]
         guard pipe(&pipes) == 0 else { throw SystemError(operation: "pipe", errno: errno) }
         for end in pipes { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
-        posix_spawn_file_actions_adddup2(&actions, pipes[1], STDOUT_FILENO)
-        posix_spawn_file_actions_adddup2(&actions, pipes[1], STDERR_FILENO)
-        var vector = (["holdfast-sim"] + arguments).map { strdup($0) }
-        vector.append(nil)
-        defer { for text in vector { free(text) } }
+        defer { close(pipes[1]) }
         // A backtrace takes half a second, and doesn't identify the seed.
-        var environment: [UnsafeMutablePointer<CChar>?] = [
-            strdup("SWIFT_BACKTRACE=enable=no"), nil,
-        ]
-        defer { free(environment[0]) }
-        var pid: pid_t = 0
-        let code = posix_spawn(&pid, "/proc/self/exe", &actions, nil, vector, &environment)
-        close(pipes[1])
-        guard code == 0 else {
-            close(pipes[0])
-            throw SystemError(operation: "start a worker", errno: code)
-        }
-        self.pid = pid
+        setenv("SWIFT_BACKTRACE", "enable=no", 1)
+        process = try Subprocess(
+            ["/proc/self/exe"] + arguments,
+            streams: [STDOUT_FILENO: pipes[1], STDERR_FILENO: pipes[1]])
         output = pipes[0]
     }
 
@@ -63,13 +42,9 @@ final class ChildProcess {
     }
 
     /// Waits for the process to end, and removes its files. Call it after the last line.
-    func wait() -> Ending {
-        var status: Int32 = 0
-        while waitpid(pid, &status, 0) < 0 && errno == EINTR {}
-        ScratchFolder.remove(of: pid)
-        // wait(2): the low seven bits are the signal, the next byte the exit code.
-        let signal = status & 0x7f
-        return signal == 0 ? .exited(status >> 8 & 0xff) : .signalled(signal)
+    func wait() -> Subprocess.Ending {
+        defer { ScratchFolder.remove(of: process.pid) }
+        return process.wait()
     }
 
     /// The indexes of the children that have output, or have ended.
@@ -90,7 +65,7 @@ enum SeedTimeLimit {
     /// The limit for one seed, which usually takes a second or two.
     static let seconds: rlim_t = 180
     /// How a worker ends when it exceeds the limit.
-    static let ending = ChildProcess.Ending.signalled(SIGXCPU)
+    static let ending = Subprocess.Ending.signalled(SIGXCPU)
 
     /// Sets the limit anew. A worker calls this before each seed.
     static func restart() {

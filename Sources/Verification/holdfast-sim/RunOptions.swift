@@ -110,8 +110,7 @@ struct RunOptions {
                 throw UsageError("--plan: not a file, and not a plan: \(error)")
             }
             do throws(FaultPlanError) {
-                return try FaultPlan(
-                    parsing: String(decoding: bytes.decodedText ?? bytes, as: UTF8.self))
+                return try FaultPlan(parsing: String(decoding: bytes, as: UTF8.self))
             } catch {
                 throw UsageError("\(text): \(error)")
             }

@@ -1,7 +1,7 @@
 // The two dialogs of a new hall: one imports seats, and one names the hall before it is saved.
 import { Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { textOf } from "../common/files.js";
+import { encodingChoice, textOf, Unreadable } from "../common/files.js";
 import { inGroup } from "../common/groups.js";
 import { button, dialog } from "./controls.js";
 import { tooLarge } from "./faults.js";
@@ -51,8 +51,14 @@ export function showImport(parent, ask, group, board) {
   let round = 0;
   const result = make("div.result", { role: "status" });
   const pasted = make("textarea", { rows: 6, placeholder: example, oninput: () => offer() });
+  const encoding = encodingChoice();
   const file = make("input", { type: "file", onchange: async () => {
-    if (file.files[0]) await read(await textOf(file.files[0]));
+    try {
+      if (file.files[0]) await read(await textOf(file.files[0], encoding.value));
+    } catch (error) {
+      if (!(error instanceof Unreadable)) throw error;
+      offer(undefined, list("wrong", [error.message]));
+    }
   } });
   // Without this, choosing the same file again after correcting it isn't a change.
   file.onclick = () => { file.value = ""; };
@@ -104,7 +110,8 @@ export function showImport(parent, ask, group, board) {
   }
   const element = dialog(parent, "Import seats", [
     entry("Paste a table from a spreadsheet", pasted),
-    entry("Or open a table (CSV) or a pretix seating plan (JSON)", file), result,
+    entry("Or open a table (CSV) or a pretix seating plan (JSON)", file),
+    entry("The file’s encoding", encoding), result,
   ], [next]);
 }
 

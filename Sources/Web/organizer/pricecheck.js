@@ -2,7 +2,7 @@
 // same code, so they agree with this page.
 import { Refusal } from "../common/api.js";
 import { make } from "../common/dom.js";
-import { textOf } from "../common/files.js";
+import { encodingChoice, textOf, Unreadable } from "../common/files.js";
 import { inGroupOf } from "../common/groups.js";
 import { counted, entry, explain, input } from "./controls.js";
 import { amountsOf, categoryTexts, sectionTexts } from "./fields.js";
@@ -52,13 +52,14 @@ export async function priceWarnings(hall, draft) {
 
 /**
  * Replaces the form's prices and categories, and returns what there is to say about them.
- * @param {File} file @param {import("./fields.js").Fields} fields @param {Hall} hall
+ * @param {File} file @param {string} encoding
+ * @param {import("./fields.js").Fields} fields @param {Hall} hall
  */
-async function takePrices(file, fields, hall) {
+async function takePrices(file, encoding, fields, hall) {
   const { currency } = fields;
   const categories = fields.categories.filter(({ name, price }) => name.trim() && price);
   const draft = { ...amountsOf({ ...fields, categories }), currency };
-  const answer = await review(hall, { ...draft, seat_list: await textOf(file) });
+  const answer = await review(hall, { ...draft, seat_list: await textOf(file, encoding) });
   Object.assign(fields, {
     prices: sectionTexts(answer.prices, currency, hall),
     categories: categoryTexts(answer.price_categories, currency),
@@ -75,6 +76,7 @@ async function takePrices(file, fields, hall) {
  */
 export function seatListEntry(fields, hall, changed) {
   const file = input({ type: "file", id: "seat-list" }), outcome = make("div", { role: "status" });
+  const encoding = encodingChoice();
   const say = (/** @type {string} */ look, /** @type {string[]} */ lines) =>
     outcome.replaceChildren(make(look, {}, lines.map((line) => make("li", {}, line))));
   file.onchange = async () => {
@@ -84,17 +86,18 @@ export function seatListEntry(fields, hall, changed) {
     if (!chosen) return;
     say("ul.hint", ["Reading…"]);
     try {
-      say("ul.note", await takePrices(chosen, fields, hall));
+      say("ul.note", await takePrices(chosen, encoding.value, fields, hall));
       changed(file.id);
     } catch (error) {
       /** @type {{field: string, message: string}[]} */
       const errors = error instanceof Refusal && error.problem.errors || [];
       const lines = errors.filter(({ field }) => field === "event.seat_list");
+      const reason = error instanceof Unreadable ? error.message : explain(error);
       say("ul.alert", ["No price was changed.",
-        ...lines.length > 0 ? lines.map(({ message }) => message) : [explain(error)]]);
+        ...lines.length > 0 ? lines.map(({ message }) => message) : [reason]]);
     }
   };
   return [entry("Take the prices from a seat list", file,
-    "A table (CSV) with the columns Section, Row, Seat and Price, and optionally Category."),
-  outcome];
+    "A table (CSV) with a column Price beside Section, Row or Seat, and optionally Category."),
+  entry("The file’s encoding", encoding), outcome];
 }

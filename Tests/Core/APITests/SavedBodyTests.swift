@@ -6,19 +6,20 @@ import Testing
 private let holds = "/events/\(Sample.eventText)/reservations"
 private let body = #"{"client_reservation_id":"k","user_id":"Zoë","seat_ids":["P-A-1"]}"#
 
-private func utf16(_ text: String, _ bytes: (UInt16) -> [UInt8]) -> [UInt8] {
-    text.utf16.flatMap(bytes)
+@Test func bodyInUTF16IsRefusedWithTheCause() throws {
+    var client = Client()
+    let (_, decision) = try client.decode(
+        "POST", holds, body: body.utf16.flatMap { [UInt8($0), 0] })
+    guard case .respond = decision else {
+        Issue.record("\(decision)")
+        return
+    }
+    let refusal = try #require(try client.refusal("POST", holds, "{\0}\0"))
+    #expect(refusal.body.contains("is not text in UTF-8"))
 }
 
-private func little(_ unit: UInt16) -> [UInt8] { [UInt8(unit & 0xFF), UInt8(unit >> 8)] }
-private func big(_ unit: UInt16) -> [UInt8] { little(unit).reversed() }
-
-@Test(arguments: [
-    Array("\u{FEFF}\(body)".utf8), utf16("\u{FEFF}\(body)", little), utf16("\u{FEFF}\(body)", big),
-    utf16(body, little), utf16(body, big), Array(body.replacing(":", with: "\u{A0}:\u{202F}").utf8),
-    Array("\(body)\u{A0}\r\n\u{200B}".utf8),
-])
-func bodyIsReadDespiteByteOrderMarksAndUTF16(_ bytes: [UInt8]) throws {
+@Test func bodyMayBeginWithAByteOrderMark() throws {
+    let bytes = Array("\u{FEFF}\(body)".utf8)
     var client = Client()
     let (_, decision) = try client.decode("POST", holds, body: bytes)
     guard case .submit(.write(.hold(let hold))) = decision else {
@@ -30,7 +31,8 @@ func bodyIsReadDespiteByteOrderMarksAndUTF16(_ bytes: [UInt8]) throws {
 }
 
 @Test(arguments: [
-    ("{\u{201C}user_id\u{201D}: 1}", "line 1, column 2: U+201C LEFT DOUBLE QUOTATION MARK"),
+    ("{\u{201C}user_id\u{201D}: 1}", "U+201C LEFT DOUBLE QUOTATION MARK"),
+    ("{\"user_id\":\u{A0}1}", "U+00A0 NO-BREAK SPACE"),
     ("{\n  \"user_id\u{201D}: \"u\"}", "line 2, column 11: U+201D RIGHT DOUBLE QUOTATION MARK"),
     ("{\"user_id\": \"u\u{201D}}", "line 1, column 15: U+201D RIGHT DOUBLE QUOTATION MARK"),
     ("{\"say \u{201C}hi\u{201D}, u\": 1 \u{2013}2}", "line 1, column 19: is malformed"),

@@ -84,7 +84,7 @@ struct JSONConformanceTests {
             ("{\"a\"::1}", .unexpectedByte), ("{\"a\":1,}", .unexpectedByte),
             ("{\"a\":}", .unexpectedByte),
             ("{\"a\":1 \"b\":2}", .unexpectedByte), ("{null:1}", .unexpectedByte),
-            ("\u{FEFF}{}", .unexpectedByte), ("\u{A0}1", .unexpectedByte),
+            (" \u{FEFF}{}", .unexpectedByte), ("\u{A0}1", .unexpectedByte),
             ("\u{C}1", .unexpectedByte),
             ("[1\u{B}]", .unexpectedByte), ("+1", .unexpectedByte), (".5", .unexpectedByte),
             ("// c\n1", .unexpectedByte), ("/* c */1", .unexpectedByte), ("\u{0}", .unexpectedByte),

@@ -63,7 +63,13 @@ struct CostTests {
 
     @Test func aHeaderWiderThanAnySpreadsheetIsRefused() throws {
         let header = "Row,Seat" + String(repeating: ",", count: 16_383)
-        try requireOneShortError(header + "\nA,1-2", "16385 columns")
+        try requireOneShortError(header + "\nA,1-2", "more than 16384 columns")
+    }
+
+    @Test func tooManyLinesOrValuesAreRefusedBeforeTheyAreRead() throws {
+        let lines = String(repeating: "\nA,1", count: 1_100_000)
+        try requireOneShortError("Row,Seat" + lines, "1100000 lines; the limit is")
+        try requireOneShortError("[" + String(repeating: "0,", count: 8_000_000), "values")
     }
 
     /// Normalizing a text sorts the accents of each letter in quadratic time.

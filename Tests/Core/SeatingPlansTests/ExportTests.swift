@@ -189,20 +189,10 @@ struct ExportTests {
             errorMessages("row,seat,seatCount\nA,1,12").first?.contains("doesn't match") == true)
     }
 
-    @Test(
-        arguments: [
-            (#"{"venueType": "MIXED", "subChart": {}}"#, "seats.io"),
-            (#"{"A-1": [{"labels": {}, "objectType": "seat"}]}"#, "seats.io"),
-            (#"{"type": "FeatureCollection", "features": []}"#, "GeoJSON"),
-            (#"[{"row": "A", "seat": 1}]"#, "list of seats"), (#"{"a": 1}"#, "JSON"),
-            ("<?xml version=\"1.0\"?>\n<svg/>", "SVG"), ("<!DOCTYPE html>", "web page"),
-            ("<?xml version=\"1.0\"?><seats/>", "XML"), ("‰PNG\r\n", "picture"),
-            ("  0\r\nSECTION\r\n  2\r\nHEADER", "CAD"), ("{\\rtf1", "RTF"), ("%PDF-1.7", "PDF"),
-            ("-- dump\nINSERT INTO seats (id,row,seat,x) VALUES", "SQL"),
-        ])
-    func aForeignFormatIsNamedWithWhatToBring(_ text: String, _ name: String) {
+    @Test(arguments: [#"{"venueType": "MIXED"}"#, #"[{"row": "A"}]"#, "<svg/>", "%PDF-1.7"])
+    func anotherFormatIsRefusedWithWhatToBring(_ text: String) {
         let message = errorMessages(text).joined()
-        #expect(message.contains(name) && message.contains("Section, Row and Seat"))
+        #expect(message.contains("Section,") && message.contains("Seat"))
     }
 
     private func venue(row: String) -> String {

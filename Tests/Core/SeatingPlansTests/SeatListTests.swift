@@ -72,7 +72,8 @@ struct SeatListTests {
         #expect(new.take(part, adding: ["*": 5]) == "S=1000 S-B=5 Pit=5")
         var old = try draft(["*": 7])
         #expect(old.take(part) == "S=1000 S-B=7 Pit=7")
-        #expect(old.warnings == ["the file lacks S-B-1 and 55 more; these seats keep their prices"])
+        #expect(old.warnings == [])
+        #expect(old.notes.last == "the file lacks S-B-1 and 55 more; these seats keep their prices")
     }
 
     @Test(
@@ -96,11 +97,90 @@ struct SeatListTests {
         arguments: [
             ("price_eur", "*=4500"), ("Preis (€)", "*=4500"), ("price_cents", "*=45"),
             ("price_usd", "in USD"), ("priceUSD", "in USD"), ("Price ($)", "in $"),
-            ("New price", "*=4500"), ("PRICE INC FEE", "*=4500"), ("Price (KES)", "in KES"),
-            ("Price level", "no column"), ("Price;Child price", "may have the prices"),
+            ("Ticket price in EUR", "*=4500"), ("Price (KES)", "in KES"),
+            ("Price level", "no column"), ("Price;Child price", "*=4500"),
+            ("Price;Preis", "several columns"),
         ])
     func theColumnsNameSaysWhatItHas(_ name: String, _ result: String) throws {
         #expect(try price("45", under: name, in: "EUR").contains(result))
+    }
+
+    @Test(arguments: [
+        "price_multiplier", "extra_price", "unit_amount", "Amount", "Total price", "Price fee",
+        "Price (VIP)", "Price %", "Price 2", "Zone price", "Preisfaktor",
+    ])
+    func aColumnThatOnlySoundsLikePricesIsNamedAndNotTaken(_ name: String) throws {
+        let message = try price("45", under: name, in: "EUR")
+        #expect(message.contains("no column is named Price") && message.contains(": \(name)."))
+    }
+
+    @Test(
+        arguments: [
+            ("Section,Price\nS,45\npit,20", "S=4500 Pit=2000"),
+            ("Section,Row,Price\nS,A,60\n,B,45\nPit,,20", "S=6000 S-B=4500 Pit=2000"),
+            ("Section,Row,Price\nS,A,60\nS,,45", "S=6000 S-B=4500 Pit=7"),
+            ("Row,Price\nA-B,45", "S=4500 Pit=7"),
+            ("seat_id,Price\nS-A-2,1", "S=7 S-A-2=100 Pit=7"),
+            ("Section,Row,seat_id,Price\nS,A,S-A-2,1", "S=7 S-A-2=100 Pit=7"),
+            ("Section,Row,Seat,Price\nS,A,2,1\nS,B,5,1", "S=7 S-A-2=100 S-B-5=100 Pit=7"),
+            ("Section,Price\nS,45\nS,50", "line 3, Section \"S\": already has another price above"),
+            ("Section,Price\nBox,45", "line 2, Section \"Box\": the venue has no such section"),
+            ("Section,Price\n", "the table has no prices"),
+        ])
+    func listsOfSectionsRowsAndSomeSeatsAreRead(_ table: String, _ prices: String) throws {
+        var draft = try draft(["*": 7])
+        #expect(draft.take(table) == prices)
+        #expect(draft.warnings == [])
+    }
+
+    @Test func theColumnsAndEachPriceAreShownAndAFreeSeatIsAskedAbout() throws {
+        var draft = try draft(["*": 7])
+        _ = draft.take("Section,Row,Seat,Price\nS,A,1-6,45\nS,B,4-4,0")
+        #expect(draft.notes[0].hasSuffix("Seat as the seat, Price as the price"))
+        #expect(draft.notes[1...2] == ["45.00 EUR for 6 seats", "0.00 EUR for 1 seat"])
+        #expect(draft.warnings == ["anybody could book S-B-4 for nothing"])
+    }
+
+    @Test func aNumberThatMayCountARowsSeatsIsAskedAbout() throws {
+        var draft = try draft(["*": 7])
+        _ = draft.take("Section,Row,Seats,Price\nS,A,6,45")
+        #expect(draft.warnings.first?.hasSuffix("write 1-6") == true)
+    }
+
+    @Test func tiersMayChangeWithinARowAndTheirNamesBeatTheirCodes() throws {
+        var draft = try draft(["*": 7])
+        _ = draft.take(
+            "Section,Row,Seat,Pricing_Tier,Tier_Name,Price\nS,A,1-2,P2,Side,20\nS,A,3-6,P1,Best,48")
+        #expect(draft.categories.map(\.name) == ["Side", "Best"])
+    }
+
+    /// Spreadsheets and people write one table in many forms.
+    @Test(arguments: 1...200 as ClosedRange<UInt64>)
+    func everyFormOfAListGivesItsPrices(seed: UInt64) throws {
+        var random = PRNG(seed: seed)
+        func pick<Value>(_ values: Value...) -> Value {
+            values[random.next(in: 0...values.count - 1)]
+        }
+        let amounts = (0..<2).map { _ in random.next(in: 100...99_999) }
+        let (separator, end) = (pick(",", ";", "\t", "|"), pick("\n", "\r\n", "\r"))
+        let seats = pick(["Seat", "1-6", "1-6"], ["Remark", "", "a \"\"b\"\"; c"])
+        let prices = amounts.map { amount in
+            "\(amount / 100)\(pick(".", ","))\(amount / 10 % 10)\(amount % 10)\(pick("", " €"))"
+        }
+        let columns = [
+            [pick("Section", "SECTION", " section "), "S", "S"], [pick("Row", "Reihe"), "A", "B"],
+            seats, [pick("Price", "price_eur", "Preis (€)")] + prices,
+        ].map { (random.next(), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+        var text = pick("", "\u{FEFF}") + pick("", "Prices for the spring\(end)\(end)")
+        for line in 0..<3 {
+            let cells = columns.map { $0[line] }.map {
+                $0.contains(separator) || $0.contains("\"") || pick(true, false) ? "\"\($0)\"" : $0
+            }
+            text += cells.joined(separator: separator) + end + pick("", end, separator + end)
+        }
+        var (varied, clean) = (try draft(["*": 7]), try draft(["*": 7]))
+        let expected = clean.take("Row,price_cents\nA,\(amounts[0])\nB,\(amounts[1])")
+        #expect(varied.take(text) == expected && expected.hasPrefix("S="), "\(text)")
     }
 
     @Test(
@@ -121,6 +201,7 @@ struct SeatListTests {
     @Test func theUserCanChooseTheColumn() throws {
         var draft = try draft(at: "Row,Seat\nA,1-2")
         #expect(draft.take("Row,Seat,Price,Wert\nA,1-2,1,2", columns: ["Wert=price"]) == "*=200")
+        #expect(draft.take("Row,Seat,Wert\nA,1-2,4500", columns: ["Wert=price_cents"]) == "*=4500")
     }
 
     @Test(arguments: [("X,1", "X,2", "has several prices"), ("X,1", "Y,1", "share a price")])

@@ -24,19 +24,13 @@ struct TableTests {
         #expect(file.plan.counts == PlanCounts(rows: 3, seats: 7, accessible: 1, standing: 400))
     }
 
-    @Test func encodingsAndLineEndsDoNotMatter() throws {
-        let utf16 = Array(hall.utf16)
+    @Test func byteOrderMarksAndLineEndsDoNotMatter() throws {
         let files: [[UInt8]] = [
             [0xEF, 0xBB, 0xBF] + Array(hall.utf8),
-            [0xFF, 0xFE] + utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] },
-            utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] },
-            hall.unicodeScalars.map { UInt8($0.value) },
             Array(hall.replacing("\n", with: "\r\n").utf8),
             Array(hall.replacing("\n", with: "\r").utf8),
         ]
         for file in files { #expect(try body(file) == meaning) }
-        #expect(
-            try PlanFile(files[3]).notes == ["read as Windows-1252 because the file is not UTF-8"])
     }
 
     @Test(arguments: [";", "\t", "|"])

@@ -192,7 +192,7 @@ def test_added_seats_count_for_the_shops_limit(site, ann):
 
 
 def unusual_decimals():
-    table = (ROOT / "Sources/Core/Primitives/CurrencyDecimals.swift").read_text()
+    table = (ROOT / "Sources/Core/Primitives/Currency.swift").read_text()
     return {code: int(count) for code, count in re.findall(r'"([A-Z]{3})": (\d)', table)}
 
 

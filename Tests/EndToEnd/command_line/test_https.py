@@ -119,3 +119,9 @@ def test_webhooks_do_not_start_without_libcurl(tmp_path):
                    "--key-file", "secret", "--cursor-file", "cursor", cwd=tmp_path, timeout=120)
     assert done.returncode == 1
     assert "libcurl4" in done.stdout
+
+
+def test_the_edges_certificate_is_no_authority(cluster):
+    """Deno refuses a server's certificate that is one."""
+    text = run("openssl", "x509", "-in", cluster.folder / "edge/certificate.pem", "-text")
+    assert "CA:FALSE" in text and "CA:TRUE" not in text

@@ -40,7 +40,7 @@ def test_imported_orders_keep_their_prices_and_charge_no_card(
     table = ("Verkäufe;;\r\n\r\nOrder No.;Section;Row;Seat;Qty;Price;Type;Name;E-Mail;Gate\r\n"
              "7;Stalls;A;1;;39,50 €;Child;Jürgen Groß;j@example.org;2\r\n"
              "8;stalls;a;3;;0;;;;\r\n7;S;A;2;;1.045,00;adult;;;\r\n9 000;Pit;;;2;0;;;;\r\n"
-             ";;;;;;;;;\r\nTotal;;;;;1.084,50\r\n").encode("cp1252")
+             ";;;;;;;;;\r\nTotal;;;;;1.084,50\r\n").encode()
     before, charges = show.state(), cluster.provider.call("GET", "/charges").json
     output = show.load(table, "--dry-run")
     assert "1084.50 EUR" in output and 'ignored "Gate"' in output and show.state() == before
@@ -352,7 +352,7 @@ def test_imported_buyers_get_later_news_but_tickets_only_on_request(
     with Theatre(cluster, tmp_path).mailing() as globe:
         show = Show(cluster, tmp_path, globe.hamlet)
     regular = "".join(f"r{n},S-A-{n},1.00,r@example.org,regular\n" for n in range(20, 31))
-    Show(cluster, tmp_path, globe.tosca).load("Order,Seat,Price,Email,User\n" + regular)
+    Show(cluster, tmp_path, globe.tosca).load("Order,Seat,Price,Email,User id\n" + regular)
     show.load(numbered(range(1, 2)))
     with globe.mailing():
         assert globe.news() == []

@@ -5,7 +5,7 @@ Each case in `tables/*.txt` is a table between marked lines:
     # its name, and @ with its hall unless that is the usual one
     ! a part of the refusal. If orders follow, the refusal's advice must give them
     > a part of a note
-    + options without which the table is accepted too, but gives other orders
+    + options without which the table needs a yes, and then gives other orders
     = an order, with its seats, their prices and its holder
 
 Version 0.5.0 gives the same orders for `harmless.txt`.
@@ -13,6 +13,7 @@ Version 0.5.0 gives the same orders for `harmless.txt`.
 
 import re
 import shlex
+import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
@@ -63,6 +64,7 @@ def test_a_table_gives_its_orders_at_once_or_as_its_refusal_advises(
     assert done.returncode == (1 if refusals else 0), done.stdout
     assert all(text in done.stdout for text in refusals + notes), done.stdout
     if options:
+        assert attempt(*show.asking(table), stdin=subprocess.DEVNULL).returncode == 1
         show.load(table, *shlex.split(options[0]))
     if refusals and orders:
         assert not show.orders()

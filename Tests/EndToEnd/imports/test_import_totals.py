@@ -53,18 +53,18 @@ def at_terminal(command: list[object]) -> Iterator[tuple[str, Callable[[str], in
 def test_an_import_books_nothing_if_a_figure_differs(show: Show) -> None:
     output = show.refusal(NIGHTS, *THURSDAY)
     assert "4 seats for 175.00 EUR, but --expect-seats is 3 and --expect-total is 135.00" in output
-    assert "match with `--skip 'Night=Wed'` (leaves out 1 line)." in output
+    assert "Night: Thu 2, Wed 1" in output and "--skip" not in output
     for flags in (THURSDAY[:2], THURSDAY[2:], (*THURSDAY[:3], "175", "--yes", "--dry-run")):
         assert "the table has 4 seats" in show.refusal(NIGHTS, *flags)
     for flags in (("--expect-seats", "-1"), ("--expect-total", "1,350"), ("--skip", "Night")):
         assert attempt(*show.importing(NIGHTS, *flags)).returncode == 2
 
 
-def test_only_both_figures_outweigh_the_evidence_of_an_ignored_column(show: Show) -> None:
-    table = "Order,Seats,Amount,Interval drinks\n1,S-A-1 S-A-2,90.00,\n2,S-A-3,45.00,cancelled\n"
+def test_only_both_figures_outweigh_an_unknown_status(show: Show) -> None:
+    table = "Order,Seats,Amount,Status\n1,S-A-1 S-A-2,90.00,paid\n2,S-A-3,45.00,Attending\n"
     for flags in ((), THURSDAY[:2], THURSDAY[2:], ("--yes",)):
-        assert "would be booked as paid" in show.refusal(table, *flags)
-    assert "both figures match, despite line 3" in show.load(table, *THURSDAY)
+        assert "is unknown" in show.refusal(table, *flags)
+    show.load(table, *THURSDAY)
     assert sorted(show.orders()) == ["1", "2"]
 
 
@@ -79,11 +79,6 @@ def test_skipping_a_return_does_not_book_its_sale(show: Show) -> None:
     show.load("Order,Seat,Price,Status\n1,S-A-1,45,paid\n1,S-A-1,-45,refunded\n2,S-A-2,45,paid\n",
               "--skip", "Status=refunded")
     assert sorted(show.orders()) == ["2"]
-
-
-def test_no_under_paid_by_customer_is_evidence(show: Show) -> None:
-    table = "Order,Seat,Price,Paid by customer\n1,S-A-1,45,Yes\n2,S-A-2,45,Yes\n3,S-A-3,45,No\n"
-    assert "Paid by customer" in show.refusal(table)
 
 
 def test_a_mostly_empty_column_is_shown_but_barcodes_are_not(show: Show) -> None:

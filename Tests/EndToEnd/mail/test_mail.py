@@ -177,6 +177,12 @@ def test_a_refused_address_is_tried_rarely_and_is_no_problem(post):
         assert "typo" not in log.read_text() and health(post.cluster.url)[0] == 200
 
 
+def test_mail_from_an_international_domain_has_an_id_in_ascii(post):
+    with post.mailing("box@bücher.example"):
+        post.buy("uwe")
+        assert post.wait("uwe", "Your tickets")["Message-ID"].endswith("@xn--bcher-kva.example>")
+
+
 def test_an_old_name_of_a_time_zone_works_without_its_file(post, monkeypatch):
     (post.folder / "Asia").mkdir()
     # With Tokyo's rules, so that this machine's own files can't give the right answer.

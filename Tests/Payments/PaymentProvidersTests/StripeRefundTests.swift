@@ -112,8 +112,8 @@ struct StripeRefundTests {
         #expect(other.requests.last?.headers["Idempotency-Key"] == key)
     }
 
-    /// Somebody refunded in Stripe's dashboard first. After a full refund, nothing more is due.
-    @Test mutating func refundsMadeByHandCount() {
+    /// Somebody refunded in Stripe's dashboard first, so a person must decide what is still due.
+    @Test mutating func refundsMadeByHandNeedAReview() {
         let (reference, _) = driver.pay(token: "pm_card_visa")
         for amount in [1_500, 3_000] {
             var byHand = WebRequest(
@@ -124,15 +124,9 @@ struct StripeRefundTests {
                 "content-type": "application/x-www-form-urlencoded",
             ]
             #expect(driver.standIn.respond(to: byHand, at: driver.now).status == 200)
-            // Safe to skip: the amounts are the test's own.
-            guard amount == 1_500 else { continue }
             let asked = driver.ask(terms("ref_1", reference, 4_500))
             #expect(asked.problem == .unprocessableContent)
         }
-        let refund = driver.ask(terms("ref_1", reference, 4_500)).refund
-        #expect(refund?.id == "ref_1")
-        #expect(refund?.amount == 4_500)
-        #expect(refund?.status == .succeeded)
     }
 
     // MARK: webhooks

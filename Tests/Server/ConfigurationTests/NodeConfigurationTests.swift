@@ -125,22 +125,23 @@ import Testing
         #expect(configuration.api.webhookSecrets.count == 2)
     }
 
-    @Test func aConfigurationIsReadHoweverItWasSaved() throws {
+    @Test func aConfigurationAsEditorsSaveItIsReadOrItsFaultIsNamed() throws {
         let members = sampleKeys.map { "\"\($0.key)\": \($0.value)" }.joined(separator: ",\r\n")
         let text = "{\(members)}"
-        let little = text.utf16.flatMap { unit -> [UInt8] in [UInt8(unit & 0xFF), UInt8(unit >> 8)]
-        }
-        let saved: [[UInt8]] = [
-            Array("\u{FEFF}\(text)".utf8), [0xFF, 0xFE] + little,
-            Array(text.replacing(": ", with: ":\u{A0}").utf8),
-        ]
-        for bytes in saved {
-            let configuration = try NodeConfiguration(file: "/etc/holdfast/node.json") {
-                path throws(DiskError) in
-                path.hasSuffix(".json") ? bytes : Array((sampleFiles[path] ?? "").utf8)
+        func read(_ bytes: [UInt8]) -> String {
+            do {
+                let configuration = try NodeConfiguration(file: "/etc/holdfast/node.json") {
+                    path throws(DiskError) in
+                    path.hasSuffix(".json") ? bytes : Array((sampleFiles[path] ?? "").utf8)
+                }
+                return configuration.nodeID == NodeID(2) ? "read" : "misread"
+            } catch {
+                return "\(error)"
             }
-            #expect(configuration.nodeID == NodeID(2))
         }
+        #expect(read(Array("\u{FEFF}\(text)".utf8)) == "read")
+        #expect(read([0xFF, 0xFE] + text.utf8.flatMap { [$0, 0] }).contains("not text in UTF-8"))
+        #expect(read(Array(text.replacing(": ", with: ":\u{A0}").utf8)).contains("NO-BREAK SPACE"))
     }
 
     @Test func theSecretMayBeGivenInline() throws {

@@ -1,4 +1,5 @@
 import CommandSupport
+import Primitives
 import TestSupport
 import Testing
 
@@ -47,6 +48,15 @@ struct ChargeFileTests {
         let file = try read("Payments, January\n\n" + export + export, for: .reconciliation)
         #expect(file.charges.map(\.net) == [3_000, 9_000, 9_000])
         #expect(file.charges.first?.names == ["pi_1", "ch_1", "pay_1"])
+    }
+
+    @Test(arguments: ["appeal_needs_response", "appeal_under_review"])
+    func anAppealIsAnOpenDispute(_ status: String) throws {
+        let file = try read(
+            "id,Amount,Amount Refunded,Currency,Dispute Status\nch_1,90.00,0,eur,\(status)",
+            for: .reconciliation)
+        #expect(file.charges.map(\.dispute) == [.undecided])
+        #expect(file.charges.allSatisfy { $0.unknownStatuses.isEmpty && $0.net == 9_000 })
     }
 
     @Test func theMetadataOfAShopsOwnCheckoutIsRead() throws {

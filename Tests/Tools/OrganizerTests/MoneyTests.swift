@@ -1,4 +1,6 @@
 import CommandSupport
+import Primitives
+import SeatingPlans
 import Testing
 
 @testable import Organizer
@@ -32,22 +34,23 @@ struct MoneyTests {
             ("EUR", "45,00", 4_500), ("EUR", "1,090.00", 109_000), ("EUR", "1.090,00", 109_000),
             ("EUR", "1,200,300", 120_030_000), ("EUR", "1,234,567.8", 123_456_780),
             ("JPY", "4,500", 4_500), ("JPY", "1.234.567", 1_234_567),
-            ("KWD", "1,200.500", 1_200_500),
+            ("KWD", "1,200.500", 1_200_500), ("EUR", "45,- €", 4_500), ("EUR", "-€45", -4_500),
+            ("EUR", "(45.00)", -4_500), ("EUR", "45.00-", -4_500),
         ])
     func amountsInTablesMayHaveThousandsSeparators(_ code: String, _ text: String, _ amount: Int64)
-        throws
     {
-        #expect(try Currency(code).minorUnits(inTable: text) == amount)
+        #expect(Currency(code).amount(inCell: text) == amount)
     }
 
     @Test(
         arguments: [
             ("EUR", "1,200"), ("KWD", "1,200"), ("EUR", "1,20,300"), ("EUR", "1,090.00.00"),
             ("EUR", "1,200.500"), ("JPY", "45.00"), ("JPY", "4,500.00"), ("EUR", "1090,000.00"),
-            ("EUR", ""), ("JPY", ""), ("EUR", ",,"), ("EUR", "-45,00"),
+            ("EUR", ""), ("JPY", ""), ("EUR", ",,"), ("EUR", "--45,00"), ("EUR", "45-50"),
+            ("EUR", "$45"),
         ])
     func anAmbiguousAmountOfATableIsRefused(_ code: String, _ text: String) {
-        #expect(throws: CommandError.self) { try Currency(code).minorUnits(inTable: text) }
+        #expect(Currency(code).amount(inCell: text) == nil)
     }
 
     @Test func amountsAreWrittenAsTheyAreRead() {

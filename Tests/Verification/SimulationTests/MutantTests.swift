@@ -269,6 +269,8 @@ import TestSupport
             "1280000502", "1280001738", "912401802",
             // Cash was dropped, because its commit had the key of a card's open payment.
             "1350001590",
+            // A seller whose report added its reference to another's payment could pay its refunds.
+            "1351001866",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

@@ -5,7 +5,8 @@ import Synchronization
     import FoundationNetworking
 #endif
 
-/// The transport where `ConnectionPool` can't serve, such as in a fully static program.
+/// The transport where `ConnectionPool` can't serve. That pool loads the system's libcurl, which a
+/// fully static program can't do, so neither transport can replace the other.
 ///
 /// Each request gets a connection of its own. If a server closes a reused connection instead of
 /// answering, as a killed node does, Foundation sends the request again unseen (Swift 6.3).

@@ -46,6 +46,8 @@ package struct JSONReader {
     package init(_ bytes: [UInt8], dialect: JSONDialect = .strict) {
         self.bytes = bytes
         self.dialect = dialect
+        // RFC 8259, section 8.1, lets a parser ignore a byte-order mark, and editors write one.
+        if bytes.first == 0xEF, bytes.starts(with: "\u{FEFF}".utf8) { position = 3 }
     }
 
     /// Enters the object that the next value must be.

@@ -1,90 +1,113 @@
 import Primitives
 
-/// Finds the columns of a seat list that have prices, currencies and categories, and reads a line's
-/// price. Anything that could be another amount or another currency is an error.
+/// Finds the columns of a price list that have prices, currencies and categories, and reads a
+/// line's price. Only a column's whole name counts, because `extra_price` and `price_multiplier`
+/// are no prices. Anything that could be another amount or another currency is an error.
 struct PriceColumns {
-    private static let priceStems = ["price", "preis", "prix", "precio", "prezzo", "prijs", "cena"]
-    private static let priceWords: Set = ["cost", "amount", "fare", "tarif", "betrag"]
-    /// Beside "price", these make the column one of names or keys, as in `Price level`.
-    private static let categoryStems = [
-        "categ", "kateg", "class", "klasse", "band", "group", "gruppe", "tier",
+    /// The roles that `--column` can give beside those of a table of seats.
+    enum Role: String, CaseIterable {
+        case price, category
+        case cents = "price_cents"
+    }
+
+    private static let priceNames: Set = [
+        "price", "prices", "preis", "prix", "precio", "prezzo", "prijs", "cena",
     ]
-    private static let keyWords: Set = ["level", "zone", "stufe", "code", "type", "name", "id"]
-    private static let currencyWords: Set = ["currency", "ccy", "wahrung", "devise", "moneda"]
+    private static let categoryNames: Set<String> = {
+        let words = [
+            "category", "kategorie", "categorie", "categoria", "kategoria", "class", "klasse",
+            "band", "tier",
+        ]
+        let kinds = words + ["level", "zone", "group", "stufe", "gruppe"]
+        let priced = ["price", "pricing", "preis"].flatMap { first in kinds.map { first + $0 } }
+        return Set(words).union(priced).union(words.map { "seat\($0)" })
+    }()
+    private static let currencyNames: Set = ["currency", "ccy", "wahrung", "devise", "moneda"]
     private static let minorWords: Set = ["cent", "cents", "pence", "paise", "minor"]
-    /// Codes of ISO 4217 that count in any case. Others only count in capitals beside small
-    /// letters, as in `Price (KES)`, because `New price` and `PRICE INC FEE` name no currency.
-    private static let commonCodes =
-        "usd eur gbp chf cad aud nzd jpy cny inr sek nok dkk pln czk huf brl mxn zar sgd hkd"
-        .split(separator: " ").map(String.init)
-    private static let shortWords: Set = ["vat", "tax", "net", "ttc", "gst", "tva", "iva", "vip"]
-    /// The currencies that each sign may mean. `$` also means all codes that end in D.
-    private static let signs = [
-        "€": "EUR", "euro": "EUR", "euros": "EUR", "£": "GBP EGP", "pounds": "GBP EGP",
-        "$": "MXN ARS CLP COP", "dollars": "", "us$": "USD", "r$": "BRL", "¥": "JPY CNY",
-        "₹": "INR", "₦": "NGN", "₩": "KRW", "zł": "PLN", "kč": "CZK", "ft": "HUF", "fr": "CHF",
-        "kr": "SEK NOK DKK ISK",
-    ]
 
     let price: Int
     let category: Int?
     private let currencies: [Int]
     private let header: TableHeader
-    private let currency: String
-    private let decimals: Int
+    private let currency: Currency
+    private let isMinor: Bool
 
-    /// - Parameter chosen: the column of prices, if the user has named it.
-    init(of header: TableHeader, chosen: ColumnOverride?, currency: String) throws(PlanErrors) {
-        (self.header, self.currency) = (header, currency)
-        let names = header.cells.map(\.plainWords)
+    /// - Parameter chosen: the columns that the user has given a role.
+    init(of header: TableHeader, chosen: [Role: ColumnOverride], currency: String)
+        throws(PlanErrors)
+    {
+        (self.header, self.currency) = (header, Currency(currency))
+        let names = header.cells.map(Column.letters)
         let read = names.indices.filter { !header.source.ignored.contains($0) }
-        func mentions(_ stems: [String], _ index: Int) -> Bool {
-            stems.contains { names[index].joined().contains($0) }
+        currencies = read.filter {
+            Self.currencyNames.contains(String(names[$0].trimmingSuffix("code")))
         }
-        currencies = read.filter { !Self.currencyWords.isDisjoint(with: names[$0]) }
-        let priced = read.filter {
-            mentions(Self.priceStems, $0) || !Self.priceWords.isDisjoint(with: names[$0])
+        // Beside a code such as P1, `Tier name` has the words for buyers.
+        let categories = read.filter {
+            Self.categoryNames.contains(String(names[$0].trimmingSuffix("name")))
         }
-        let keyed = priced.filter { !Self.keyWords.isDisjoint(with: names[$0]) }
-        let named = read.filter { mentions(Self.categoryStems, $0) } + keyed
-        category = named.first { !names[$0].contains("id") }
-        let others = named + currencies
-        let found = chosen?.matches(in: header.cells) ?? priced.filter { !others.contains($0) }
-        guard found.count == 1 else {
-            let problem =
-                found.isEmpty
-                ? "no column is named Price"
-                : "\(found.map(header.name).joined(separator: " and ").excerpt) may have the prices"
-            throw PlanErrors(
-                "\(problem); keep one column of prices with that name", at: header.source.location)
-        }
+        category =
+            chosen[.category]?.matches(in: header.cells).first
+            ?? categories.first { names[$0].hasSuffix("name") } ?? categories.first
+        let found =
+            (chosen[.cents] ?? chosen[.price])?.matches(in: header.cells)
+            ?? read.filter { Self.isPriceName(header.cells[$0]) }
+        guard found.count == 1 else { throw Self.choice(among: found, or: read, header) }
         price = found[0]
-        decimals = Self.minorWords.isDisjoint(with: names[price]) ? currencyDecimals(currency) : 0
+        isMinor =
+            chosen[.cents] != nil
+            || !Self.minorWords.isDisjoint(with: header.cells[price].plainWords)
         try requireCurrency(inName: header.cells[price])
+    }
+
+    /// Whether the whole name is one for prices, such as `Ticket price`, `Preis (€)` or
+    /// `price_cents`.
+    static func isPriceName(_ name: String) -> Bool {
+        var words = name.plainWords[...]
+        if ["ticket", "seat", "unit"].contains(words.first) { words.removeFirst() }
+        guard priceNames.contains(words.popFirst() ?? ""),
+            !name.contains(where: { $0.isNumber || "%+*".contains($0) })
+        else { return false }
+        return words.allSatisfy { word in
+            ["in", "en"].contains(word) || minorWords.contains(word)
+                || Currency.isNamed(by: word, in: name)
+        }
+    }
+
+    /// The refusal of a table that hasn't exactly one column of prices.
+    private static func choice(among found: [Int], or read: [Int], _ header: TableHeader)
+        -> PlanErrors
+    {
+        let others = read.filter { !header.columns.values.contains($0) && header.cells[$0] != "" }
+        let names = (found.isEmpty ? others : found).map(header.name).joined(separator: ", ")
+        let problem = found.isEmpty ? "no column is named Price" : "several columns may be prices"
+        guard !names.isEmpty else { return PlanErrors(problem, at: header.source.location) }
+        return PlanErrors(
+            "\(problem). If one of these has each seat's whole price, name only that one Price, or "
+                + "price_cents if 4500 means 45.00: \(names.excerpt). A command also takes "
+                + "--column NAME=price or NAME=price_cents", at: header.source.location)
     }
 
     /// Refuses a name such as `price_usd` or `Price ($)` for an event in EUR.
     private func requireCurrency(inName name: String) throws(PlanErrors) {
-        let words = name.lowercased().split { !$0.isLetter }.map(String.init) + name.plainWords
-        func isCode(_ word: String) -> Bool {
-            let isInCapitals = name.contains(word.uppercased()) && name != name.uppercased()
-            return word.utf8.count == 3 && !Self.shortWords.contains(word)
-                && (isInCapitals || Self.commonCodes.contains(word))
-        }
-        let signs = words.filter { Self.signs[$0] != nil || isCode($0) }
-        let symbols = name.filter(\.isCurrencySymbol).map(String.init)
-        guard let other = (signs + symbols).first(where: { !isOfCurrency($0) }) else { return }
+        guard let other = currency.other(in: name) else { return }
         throw PlanErrors(
-            "seems to be in \(other.uppercased()), but the event is in \(currency); if the prices "
-                + "are in \(currency), name the column Price", value: name,
+            "seems to be in \(other), but the event is in \(currency.code); if the prices "
+                + "are in \(currency.code), name the column Price", value: name,
             at: header.source.location)
     }
 
-    private func isOfCurrency(_ sign: String) -> Bool {
-        let sign = sign.looseForm
-        return sign.isEmpty || sign == currency.lowercased()
-            || Self.signs[sign]?.contains(currency) == true
-            || ["$", "dollars"].contains(sign) && currency.hasSuffix("D")
+    /// Tells the user which columns were taken.
+    var explanation: String {
+        let roles = [("section", header.sectionColumn), ("row", .row), ("seat", .seat)]
+        let taken =
+            roles.map { ($0, header.columns[$1]) }
+            + [(isMinor ? "price in cents" : "price", price)]
+            + [("category", category)]
+        let parts = taken.compactMap { role, index in
+            index.map { "\(header.name(at: $0).excerpt) as the \(role)" }
+        }
+        return "read the column \(parts.joined(separator: ", "))"
     }
 
     /// The line's price in minor units.
@@ -94,37 +117,25 @@ struct PriceColumns {
             let value = line[at: index].isEmpty ? nil : line[at: index]
             return TableLine.LineError(location: location, value: value, message: message)
         }
-        if let index = currencies.first(where: { !isOfCurrency(line[at: $0]) }) {
-            throw makeError(index, "isn't the event's currency, \(currency)")
+        if let index = currencies.first(where: { !currency.isMeant(by: line[at: $0]) }) {
+            throw makeError(index, "isn't the event's currency, \(currency.code)")
         }
         if line[at: price].isEmpty { throw makeError(price, "is empty; fill in the price") }
         if line.cells.count > header.cells.count, Int(line[at: price + 1]) != nil {
             throw makeError(price, "may go on in the next cell; put a price with a comma in quotes")
         }
-        guard let amount = amount(inCell: line[at: price]) else {
-            let example = decimals == 0 ? "1200" : "1200." + String(repeating: "0", count: decimals)
-            throw makeError(price, "isn't a clear price in \(currency); write it like \(example)")
+        guard let amount = currency.amount(inCell: line[at: price], isMinor: isMinor), amount >= 0
+        else {
+            let example = isMinor ? "120000" : currency.text(120_000)
+            throw makeError(
+                price, "isn't a clear price in \(currency.code); write it like \(example)")
         }
         return amount
     }
+}
 
-    /// Reads a cell such as `$45.00`, `1 045,50 €` or `45,-`.
-    private func amount(inCell cell: String) -> Int64? {
-        let before = cell.prefix { !$0.isNumber }
-        let number = cell[before.endIndex...].prefix { $0.isNumber || ".,'’ ".contains($0) }
-        var after = cell[number.endIndex...]
-        var groups = number.split { "'’ ".contains($0) }
-        if number.last == "," || number.last == ".", after.first == "-" || after.first == "–" {
-            after.removeFirst()
-            groups[groups.count - 1].removeLast()
-        }
-        // A blank or an apostrophe separates thousands only if three digits follow. `.50` isn't 50,
-        // but `Fr. 50` is.
-        guard isOfCurrency(String(before)), isOfCurrency(String(after)),
-            before.last != "." || before.dropLast().last?.isLetter == true,
-            groups.dropFirst().allSatisfy({ $0.prefix(while: \.isNumber).count == 3 })
-        else { return nil }
-        return groups.joined().withoutThousandsSeparators(decimals: decimals)
-            .minorUnits(decimals: decimals)
+extension String {
+    fileprivate func trimmingSuffix(_ suffix: String) -> Substring {
+        dropLast(hasSuffix(suffix) ? suffix.count : 0)
     }
 }

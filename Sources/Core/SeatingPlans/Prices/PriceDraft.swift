@@ -32,19 +32,40 @@ package struct PriceDraft {
                 amounts += [listed ?? former.amount(of: seat)].compactMap(\.self)
             }
         }
-        warningsOfList = extra.indices.filter { !used.contains($0) }.map {
-            "the price for \(top.name($0)) applies to no seat, because all have another"
-        }
+        warningsOfList =
+            list.warnings
+            + extra.indices.filter { !used.contains($0) }.map {
+                "the price for \(top.name($0)) applies to no seat, because all have another"
+            }
+        notes = list.notes + summary(of: list.amounts, in: currency)
         if let first = kept.first {
             let lack = "the file lacks \(layout.seatName(at: first).and(others: kept.count - 1))"
             guard amounts.count == layout.seatCount else {
                 throw PlanErrors("\(lack); add these seats, or give a price for the rest")
             }
-            warningsOfList.append("\(lack); these seats keep their prices")
+            notes.append("\(lack); these seats keep their prices")
+        }
+        let free = amounts.indices.filter { amounts[$0] == 0 && list.amounts[$0] == 0 }
+        if let first = free.first {
+            let seats = layout.seatName(at: first).and(others: free.count - 1)
+            warningsOfList.append("anybody could book \(seats) for nothing")
         }
         prices = try PriceMerger(amounts: amounts, layout: layout).merged()
-        notes = list.notes.map(\.lineForTerminal)
+        notes = notes.map(\.lineForTerminal)
         if !list.categories.isEmpty { take(list.categories, keeping: Set(amounts)) }
+    }
+
+    /// Each price with its number of seats, the highest first.
+    private func summary(of amounts: [Int64?], in currency: String) -> [String] {
+        let pricesMax = 40
+        let counts = Dictionary(amounts.lazy.compactMap(\.self).map { ($0, 1) }) { $0 + $1 }
+        let lines = counts.sorted { $0.key > $1.key }.map { amount, count in
+            "\(Currency(currency).text(amount)) \(currency) for \(count) "
+                + (count == 1 ? "seat" : "seats")
+        }
+        guard lines.count > pricesMax else { return lines }
+        return lines.prefix(pricesMax / 2) + ["\(lines.count - pricesMax) prices in between"]
+            + lines.suffix(pricesMax / 2)
     }
 
     /// A category that is named again keeps its colour. Any other stays if seats have its price.

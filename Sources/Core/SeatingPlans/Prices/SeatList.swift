@@ -1,8 +1,8 @@
 import Inventory
 import Primitives
 
-/// The prices and categories that a table gives to the seats of an existing venue. Its seats are
-/// read exactly as those of a new venue are, so the same file gives the same seat ids.
+/// The prices and categories that a table gives to the seats of an existing venue. Rows with their
+/// seats are read exactly as those of a new venue are, so the same file gives the same seat ids.
 struct SeatList {
     /// The most lines with errors to report, because a file for another venue has only such lines.
     private static let errorCountMax = 20
@@ -11,78 +11,118 @@ struct SeatList {
     private(set) var amounts: [Int64?]
     private(set) var categories: [PriceCategory] = []
     private(set) var notes: [String] = []
+    private(set) var warnings: [String] = []
     private let layout: Layout
-    /// Whether the sections are only categories, which the venue's seat ids may lack.
-    private let hasCategoriesAsSections: Bool
+    /// The prices of whole sections, for the seats that no other line names.
+    private var sectionAmounts: [Range<Int>: Int64] = [:]
+    private var errors: [PlanError] = []
+    /// Each pair of a name and a price once, in the order of the table.
+    private var named: [PriceCategory] = []
+    private var seenNames: Set<PriceCategory> = []
 
-    /// - Parameter columns: texts such as `Level=section`, which may also have the role `price`.
+    /// - Parameter columns: texts such as `Level=section`, which may have the roles of
+    ///   `PriceColumns` too.
     init(_ bytes: [UInt8], columns: [String], currency: String, layout: Layout) throws(PlanErrors) {
-        let role = "=price"
-        let overrides = try ColumnOverride.parse(
-            columns.map { $0.hasSuffix(role) ? "\($0.dropLast(role.count))=ignore" : $0 })
-        let chosen = zip(columns, overrides).first { $0.0.hasSuffix(role) }?.1
-        let text = try FileText(bytes)
-        guard !text.isJSON else { throw PlanErrors("this is JSON, but prices need a table") }
-        let table = try PlanFile.table(text.bytes, overrides, keepsLines: true)
-        let columns = try PriceColumns(of: table.header, chosen: chosen, currency: currency)
         self.layout = layout
         amounts = Array(repeating: nil, count: layout.seatCount)
-        hasCategoriesAsSections = table.header.columns[.section] == columns.category
-        notes = ["the prices are from the column \(table.header.name(at: columns.price).excerpt)"]
-        try read(table.lines, columns)
-    }
-
-    private mutating func read(
-        _ lines: [TableReader.PlacedLine], _ columns: PriceColumns
-    ) throws(PlanErrors) {
-        var errors: [PlanError] = []
-        var named: [PriceCategory] = []
-        var seen: Set<PriceCategory> = []
-        for placed in lines where errors.count < Self.errorCountMax {
-            do throws(TableLine.LineError) {
-                let amount = try columns.amount(in: placed.line)
-                try price(placed, at: amount)
-                let name = columns.category.map { placed.line[at: $0] } ?? ""
-                guard !name.isEmpty, !name.isMissingValue else { continue }
-                let key = PriceCategory(name: name.lowercased(), price: amount)
-                if seen.insert(key).inserted { named.append(.init(name: name, price: amount)) }
-            } catch {
-                errors.append(
-                    PlanError(location: error.location, value: error.value, message: error.message))
+        let (overrides, chosen) = try Self.parse(columns)
+        let text = try FileText(bytes)
+        guard !text.isBlank else { throw PlanErrors("the file is empty") }
+        guard !text.isJSON else { throw PlanErrors("this is JSON, but prices need a table") }
+        let line = try HeaderLine(
+            in: text.bytes, overrides: overrides, isPrice: PriceColumns.isPriceName)
+        let columns: PriceColumns
+        // If the header is faulty, the reader of halls says why, or finds that it has remarks.
+        if let header = try? TableHeader(line, needsSeats: false),
+            var list = AreaList(of: header, in: text.bytes, layout)
+        {
+            columns = try PriceColumns(of: header, chosen: chosen, currency: currency)
+            line.forEachRecord(in: text.bytes) { record in
+                let line = TableLine(record, header)
+                guard !line.isEmpty, line.cells != header.cells else { return }
+                read(line, columns) { () throws(TableLine.LineError) in try list.area(of: line) }
             }
+        } else {
+            let table = try TableReader.read(text.bytes, overrides: overrides, keepsLines: true)
+            columns = try PriceColumns(of: table.header, chosen: chosen, currency: currency)
+            let mayLackSections = table.header.columns[.section] == columns.category
+            for placed in table.lines {
+                read(placed.line, columns) { () throws(TableLine.LineError) in
+                    try layout.area(of: placed, mayLackSections: mayLackSections)
+                }
+            }
+            warnings = table.lines.lazy.compactMap(countWarning).prefix(1).map(\.self)
         }
         guard errors.isEmpty else { throw PlanErrors(errors) }
+        for (seats, amount) in sectionAmounts {
+            for seat in seats where amounts[seat] == nil { amounts[seat] = amount }
+        }
+        guard amounts.contains(where: { $0 != nil }) else {
+            throw PlanErrors("the table has no prices")
+        }
+        notes = [columns.explanation]
         name(by: named)
     }
 
-    private mutating func price(
-        _ placed: TableReader.PlacedLine, at amount: Int64
-    ) throws(TableLine.LineError) {
-        let line = placed.line
-        if placed.rows.isEmpty {
-            guard let section = layout.section(lookingLike: placed.section),
-                layout.sections[section].rows.contains(where: \.isStanding)
-            else { throw line.makeError(.section, "isn't a section of standing places here") }
-            for seat in layout.seats(ofSection: section) { amounts[seat] = amount }
+    private static func parse(_ texts: [String]) throws(PlanErrors)
+        -> ([ColumnOverride], [PriceColumns.Role: ColumnOverride])
+    {
+        let roles = texts.map { text in
+            PriceColumns.Role.allCases.first { text.hasSuffix("=\($0.rawValue)") }
         }
-        for row in placed.rows {
-            for label in placed.seats.runs.lazy.flatMap(\.labels) {
-                let name = (placed.section.isEmpty ? "" : "\(placed.section)-") + "\(row)-\(label)"
-                let seat = seat(name) ?? (hasCategoriesAsSections ? seat("\(row)-\(label)") : nil)
-                guard let seat else { throw line.makeError(.seat, "the venue has no seat \(name)") }
+        let overrides = try ColumnOverride.parse(
+            zip(texts, roles).map { text, role in
+                role.map { "\(text.dropLast($0.rawValue.count))ignore" } ?? text
+            })
+        let chosen = zip(roles, overrides).compactMap { role, override in
+            role.map { ($0, override) }
+        }
+        return (overrides, Dictionary(chosen) { _, last in last })
+    }
+
+    private mutating func read(
+        _ line: TableLine, _ columns: PriceColumns,
+        area: () throws(TableLine.LineError) -> AreaList.Area
+    ) {
+        guard errors.count < Self.errorCountMax else { return }
+        do throws(TableLine.LineError) {
+            let (seats, isWholeSection) = try area()
+            let amount = try columns.amount(in: line)
+            if isWholeSection {
+                guard sectionAmounts.updateValue(amount, forKey: seats[0]) ?? amount == amount
+                else {
+                    throw line.makeError(.section, "already has another price above")
+                }
+            }
+            for seat in seats.joined() where !isWholeSection {
                 guard amounts[seat] == nil else {
-                    throw line.makeError(.seat, "the seat \(name) already has a price above")
+                    throw line.makeError(
+                        .seat, "the seat \(layout.seatName(at: seat)) already has a price above")
                 }
                 amounts[seat] = amount
             }
+            let name = columns.category.map { line[at: $0] } ?? ""
+            guard !name.isEmpty, !name.isMissingValue,
+                seenNames.insert(PriceCategory(name: name.lowercased(), price: amount)).inserted
+            else { return }
+            named.append(PriceCategory(name: name, price: amount))
+        } catch {
+            errors.append(
+                PlanError(location: error.location, value: error.value, message: error.message))
         }
     }
 
-    private func seat(_ name: String) -> Int? {
-        (layout.index(ofSeat: name) ?? layout.seat(lookingLike: name)).map { Int($0.rawValue) }
+    /// `A,20,45.00` may mean all 20 seats of the row, if that is its length and the others lack a
+    /// price.
+    private func countWarning(about placed: TableReader.PlacedLine) -> String? {
+        guard let count = Int(placed.line[.seat].idText), let row = placed.rows.first,
+            let seats = layout.scope(ofPriced: placed.prefix + row)?.seats.first,
+            seats.count == count, amounts[seats].contains(nil)
+        else { return nil }
+        return "line \(placed.line.number) prices only seat \(count) of row \(row); for all its "
+            + "seats, write 1-\(count)"
     }
 
-    /// - Parameter named: each pair of a name and a price once, in the order of the table.
     private mutating func name(by named: [PriceCategory]) {
         let byName = Dictionary(grouping: named) { $0.name.lowercased() }
         let byPrice = Dictionary(grouping: named, by: \.price)
@@ -100,5 +140,42 @@ struct SeatList {
         guard categories.count < named.count else { return }
         let shared = named.filter { !categories.contains($0) }.map(\.name).joined(separator: ", ")
         notes.append("these categories are left out, because they share a price: \(shared)")
+    }
+}
+
+extension TableReader.PlacedLine {
+    /// What its seats' ids have before their row.
+    fileprivate var prefix: String { section.isEmpty ? "" : "\(section)-" }
+}
+
+extension Layout {
+    /// - Parameter mayLackSections: whether the table's sections are only categories, which the
+    ///   venue's seat ids may lack.
+    fileprivate func area(of placed: TableReader.PlacedLine, mayLackSections: Bool)
+        throws(TableLine.LineError) -> AreaList.Area
+    {
+        guard !placed.rows.isEmpty else {
+            guard let section = section(lookingLike: placed.section),
+                sections[section].rows.contains(where: \.isStanding)
+            else {
+                throw placed.line.makeError(.section, "isn't a section of standing places here")
+            }
+            return ([seats(ofSection: section)], true)
+        }
+        var found: [Range<Int>] = []
+        for row in placed.rows {
+            for label in placed.seats.runs.lazy.flatMap(\.labels) {
+                let name = "\(row)-\(label)"
+                guard
+                    let seat = seat(named: placed.prefix + name)
+                        ?? (mayLackSections ? seat(named: name) : nil)
+                else {
+                    throw placed.line.makeError(
+                        .seat, "the venue has no seat \(placed.prefix + name)")
+                }
+                found.append(seat..<seat + 1)
+            }
+        }
+        return (found, false)
     }
 }

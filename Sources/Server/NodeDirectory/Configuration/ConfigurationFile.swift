@@ -21,15 +21,10 @@ struct ConfigurationFile {
         return ConfigurationObject(file: self, path: "", members: members)
     }
 
-    /// Parses the bytes. If they are malformed, tries again without an editor's invisible
-    /// characters, such as a byte-order mark or no-break spaces (`normalizedJSON`).
     private func value(in bytes: [UInt8]) throws(ConfigurationError) -> JSONValue {
         do {
             return try JSONValue(parsing: bytes, dialect: .configuration)
         } catch {
-            if case .malformed = error.reason, let normalized = normalizedJSON(bytes) {
-                return try value(in: normalized)
-            }
             throw self.error(error.path, nil, .malformed(error.explanation(in: bytes)))
         }
     }

@@ -55,6 +55,6 @@ struct OriginalFolder {
     func isWhole(_ name: String) -> Bool {
         let file = "\(path)/\(name)"
         if Originals.isSnapshot(name) { return (try? BackupFile(file).check()) != nil }
-        return (try? readFile(file)).flatMap { LogFile($0) }?.ending == .closed
+        return (try? readFile(file, bytesMax: .max)).flatMap { LogFile($0) }?.ending == .closed
     }
 }

@@ -15,7 +15,7 @@ struct WebhookSigner {
 
     /// Reads one secret from each line. Errors never show the file's contents.
     init(_ file: [UInt8], path: String) throws(CommandError) {
-        let lines = (file.decodedText ?? []).split { " \t\r\n".utf8.contains($0) }
+        let lines = (file.textOfSecret ?? []).split { " \t\r\n".utf8.contains($0) }
         secrets = lines.filter { $0.starts(with: Self.prefix) }
             .compactMap { Base64.decode($0.dropFirst(Self.prefix.count)) }
             .filter { Self.secretBytes.contains($0.count) }

@@ -47,7 +47,7 @@ enum OrderComparison {
             "must be on sale. With --apply, after a restore that undoes a mistake: repeat only",
             "those orders, and payments"),
         .option("--event ID", "include an event that isn't listed").repeatable,
-        OrderRepairs.secretFile, StatusWords.option,
+        OrderRepairs.secretFile, StatusWords.option, InputFile.encoding,
     ]
 
     static var verb: Subcommand {
@@ -122,11 +122,13 @@ enum OrderComparison {
             (arguments.has("--unlock") && !applies, "--unlock needs --apply"),
         ]
         if let misuse = misuses.first(where: \.0) { throw CommandError.misused(misuse.1) }
+        let encoding = arguments.value("--encoding")
         let export = try arguments.positionals.first.map {
-            try ChargeFile($0, statuses: arguments.values("--status"))
+            try ChargeFile($0, statuses: arguments.values("--status"), encoding: encoding)
         }
         export?.warnings.forEach(warn)
-        let files = try paths.map(ChangeFile.init)
+        // `--encoding` is about one kind of file, because a spreadsheet never saves the changes.
+        let files = try paths.map { try ChangeFile($0, encoding: export == nil ? encoding : nil) }
         // A download that has failed leaves an empty file.
         guard export?.isBlank == false || files.contains(where: { !$0.isBlank }) else {
             throw CommandError(

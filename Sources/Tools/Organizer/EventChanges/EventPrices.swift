@@ -1,6 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 import Inventory
+import Primitives
 import SeatingPlans
 import SystemIO
 
@@ -22,9 +23,11 @@ struct EventPrices {
 
     init(_ arguments: ParsedArguments) throws {
         self.arguments = arguments
-        file = try arguments.value("--prices").map { ($0, try SeatFile.bytes(at: $0)) }
-        guard file != nil || arguments.value("--column") == nil else {
-            throw CommandError.misused("--column requires --prices")
+        file = try arguments.value("--prices").map {
+            ($0, try InputFile.bytes(at: $0, encoding: arguments.value("--encoding")))
+        }
+        guard file != nil || !arguments.hasAny(["--column", "--encoding"]) else {
+            throw CommandError.misused("--column and --encoding require --prices")
         }
         for text in arguments.values("--price") {
             guard let equals = text.lastIndex(of: "=") else {

@@ -1,4 +1,5 @@
 import CommandSupport
+import Primitives
 import SeatingPlans
 
 /// The old system's own figures, from `--expect-seats` and `--expect-total`.
@@ -12,9 +13,8 @@ struct ExpectedTotals {
     init(seats: Int?, total: String?, in currency: Currency) throws(CommandError) {
         self.seats = seats
         guard let total else { return }
-        do { amount = try currency.minorUnits(inTable: total) } catch {
-            throw .misused("--expect-total \(error)")
-        }
+        amount = currency.amount(inCell: total)
+        if amount == nil { throw .misused("--expect-total \(currency.refusal(of: total))") }
     }
 
     /// Whether both figures are given, and are the table's.
@@ -33,24 +33,11 @@ struct ExpectedTotals {
             seats.map { "--expect-seats is \($0)" },
             amount.map { "--expect-total is \(table.currency.text($0))" },
         ].compactMap(\.self).joined(separator: " and ")
-        let options = explanations(in: table).prefix(3).joined(separator: ", or ")
-        let advice =
-            options.isEmpty
-            ? "Look for lines that aren't sold, and for fees or refunds that only one side counts"
-            : "They would match with \(options). Check that the old system hasn't sold those lines"
-        return PlanError(line: nil, "the table has \(table.figures), but \(expected). \(advice)")
-    }
-
-    /// The options that leave out exactly the difference.
-    private func explanations(in table: OrderTable) -> [String] {
-        let sales = Dictionary(table.sales.map { ($0.line.number, $0) }) { first, _ in first }
-        let (seats, amount) = (table.seatCount, table.soldAmount)
-        return table.ignoredValues.filter(\.areFew).flatMap { column in
-            column.values.filter { _, lines in
-                let tickets = lines.flatMap { sales[$0.number]?.tickets ?? [] }
-                return allow(seats: seats - tickets.count, amount: amount - tickets.sum(\.price))
-            }.map { "\(table.skip(column.index, $0.text)) \(leavesOut($0.lines.count))" }
-        }
+        // Any line could make up the difference, so naming one would be a guess.
+        return PlanError(
+            line: nil,
+            "the table has \(table.figures), but \(expected). Look in the old system for lines "
+                + "that aren't sold, and for fees or refunds that only one side counts")
     }
 }
 

@@ -43,9 +43,8 @@ struct OrderImport {
                 No card is charged, and the ledger shows the method `import`.
 
                 Give the old system's figures with --expect-seats and --expect-total, because the
-                import can't know what other columns mean. It shows their values. Unless both
-                figures match, it refuses on evidence such as "cancelled", and asks at a terminal.
-                Nothing is booked if a line is bad, or if a figure differs.
+                import can't know what other columns mean. It shows their values, and asks unless
+                both figures match. Nothing is booked if a line is bad, or if a figure differs.
 
                 If the import is interrupted, its seats stay off sale. Run it again, and it books
                 the remaining orders. See MovingIn.md in the manual.
@@ -65,7 +64,7 @@ struct OrderImport {
                     "The roles are \(ColumnChoice.roles)"
                 ).repeatable,
                 .option("--mail", "have `holdfast mail` send the buyers their new tickets"),
-                .yes,
+                InputFile.encoding, .yes,
             ],
             examples: [
                 "holdfast order import evt_… sold.csv --dry-run",
@@ -90,12 +89,13 @@ struct OrderImport {
     }
 
     func run() throws {
-        let file = try readFile(options.file == "-" ? "/dev/stdin" : options.file)
+        let file = try InputFile.bytes(
+            at: options.file, encoding: options.arguments.value("--encoding"))
         var (event, hall) = try readEvent()
         let expected = try ExpectedTotals(
             seats: options.expectedSeats, total: options.expectedTotal, in: event.currency)
         let table = try readTable(file, for: event, hall)
-        try check(table, in: file, against: expected)
+        try check(table, against: expected)
         var work = try prepare(table, event, hall)
         Self.report(work.plan.notes)
         if !options.isDryRun, !options.arguments.has("--yes"), !expected.confirm(table),
@@ -139,21 +139,15 @@ struct OrderImport {
         }
     }
 
-    /// Shows how the table was read, and throws if the figures or other evidence speak against it.
-    private func check(_ table: OrderTable, in file: [UInt8], against expected: ExpectedTotals)
-        throws
-    {
+    /// Shows how the table was read. Unless both figures match, throws if that is in doubt.
+    private func check(_ table: OrderTable, against expected: ExpectedTotals) throws {
         Self.report(table.notes)
         for line in table.ignoredValues.compactMap(\.summary) { writeToStandardError(line + "\n") }
-        guard !expected.confirm(table) else {
-            let finding = CrossCheck(table).first?.finding
-            return Self.report(finding.map { ["both figures match, despite \($0)"] } ?? [])
-        }
+        guard !expected.confirm(table) else { return }
         // The table's other errors may only follow from a wrong reading, and they spoil its totals.
         let difference = table.errors.isEmpty ? expected.difference(from: table) : nil
-        let faults =
-            table.idleSkips + table.contradictions(in: file) + [difference].compactMap(\.self)
-        guard faults.isEmpty else { throw failure(faults) }
+        let faults = table.idleSkips + table.doubts + [difference].compactMap(\.self)
+        guard faults.isEmpty else { throw failure(faults + table.errors) }
     }
 
     /// Finds what is left to book, and throws if a line or the event prevents it.

@@ -13,8 +13,7 @@ struct ConfigurationText {
         try self.init((try? readFile(path)) ?? [], at: path)
     }
 
-    init(_ original: [UInt8], at path: String) throws(CommandError) {
-        let bytes = normalizedJSON(original) ?? original
+    init(_ bytes: [UInt8], at path: String) throws(CommandError) {
         guard let settings = try? JSONValue(parsing: bytes, dialect: .configuration) else {
             throw CommandError("\(path) can't be read as a node's configuration")
         }

@@ -1,4 +1,3 @@
-import CLinux
 import CommandSupport
 import Glibc
 import Synchronization
@@ -7,7 +6,7 @@ import SystemIO
 /// Another program, whose input and output are a socket to this process. It stays in this process's
 /// group, so it can ask for a password at the terminal, and Ctrl-C ends it too.
 final class PipedProcess: Sendable {
-    private let pid: pid_t
+    private let process: Subprocess
     private let socket: Int32
     private let sending = Mutex(())
     private let unread = Mutex<ArraySlice<UInt8>>([])
@@ -20,21 +19,12 @@ final class PipedProcess: Sendable {
             throw CommandError("\(command[0]): \(SystemError.text(errno))")
         }
         defer { close(ends[1]) }
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        for stream in [STDIN_FILENO, STDOUT_FILENO] + (includesErrors ? [STDERR_FILENO] : []) {
-            posix_spawn_file_actions_adddup2(&actions, ends[1], stream)
-        }
-        let argv = command.map { (argument: String) in strdup(argument) }
-        defer { for argument in argv { free(argument) } }
-        var pid: pid_t = 0
-        let code = posix_spawnp(&pid, command[0], &actions, nil, argv + [nil], environ)
-        guard code == 0 else {
+        var streams = [STDIN_FILENO: ends[1], STDOUT_FILENO: ends[1]]
+        if includesErrors { streams[STDERR_FILENO] = ends[1] }
+        do { process = try Subprocess(command, streams: streams) } catch {
             close(ends[0])
-            throw CommandError("\(command[0]): \(SystemError.text(code))")
+            throw CommandError("\(command[0]): \(SystemError.text(error.errno))")
         }
-        self.pid = pid
         socket = ends[0]
     }
 
@@ -81,8 +71,6 @@ final class PipedProcess: Sendable {
     @discardableResult func finish() -> [String]? {
         shutdown(socket, Int32(SHUT_WR))
         let lines = Array(AnyIterator(readLine))
-        var status: Int32 = -1
-        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-        return status == 0 ? lines : nil
+        return process.wait() == .exited(0) ? lines : nil
     }
 }

@@ -23,10 +23,7 @@ struct NewNode {
         self.node = node
         template = try NodeConfiguration(file: path)
         try checkIDAndAddressesAreFree()
-        let bytes = try readFile(path)
-        let original =
-            try (try? JSONValue(parsing: bytes, dialect: .configuration))
-            ?? JSONValue(parsing: normalizedJSON(bytes) ?? bytes, dialect: .configuration)
+        let original = try JSONValue(parsing: try readFile(path), dialect: .configuration)
         let text = configuration(with: copyingSecrets(of: original))
         let record = DataDirectory(of: template).foundingRecord
         files.append((Self.configurationPath, Array(text.utf8)))

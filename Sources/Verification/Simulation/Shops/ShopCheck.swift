@@ -12,6 +12,8 @@ struct ShopCheck {
     private var revoked: [KeyID: UInt64] = [:]
     /// The keys that have asked to pay for each hold, or to take the money of its pay-later order.
     private var sellers: [HoldID: Set<String>] = [:]
+    /// The keys that have reported money for each hold. Staff may find that such a key took it.
+    private var reporters: [HoldID: Set<String>] = [:]
     private var purchases: [PaymentID: Purchase] = [:]
     private var holdsOfOrders: [OrderID: HoldID] = [:]
     /// When the hold with each ticket holder's name was acknowledged. `erased` has the start of
@@ -67,7 +69,9 @@ struct ShopCheck {
             if case .order(let order, _)? = outcome { orders.append(order.id) }
         case (.by(let requester, .settlePayment(let report)), _) where report.isPaid:
             if report.method == "cash" { purchases[report.payment]?.mayBeCash = true }
-            guard let purchase = purchases[report.payment], purchase.isPayLater else { break }
+            guard let purchase = purchases[report.payment] else { break }
+            reporters[purchase.hold, default: []].insert(requester.owner)
+            guard purchase.isPayLater else { break }
             purchases[report.payment]?.takers.insert(requester.owner)
             sellers[purchase.hold]?.insert(requester.owner)
         case (.by(_, .hold(let hold)), let outcome):
@@ -135,7 +139,8 @@ struct ShopCheck {
         case (.payOutRefund(let refund, _, _, _), _):
             guard let payment = inventory.refund(refund)?.payment, let purchase = purchases[payment]
             else { return true }
-            let takers = reviewedHolds.contains(purchase.hold) ? sellers[purchase.hold] : nil
+            let all = sellers[purchase.hold]?.union(reporters[purchase.hold] ?? [])
+            let takers = reviewedHolds.contains(purchase.hold) ? all : nil
             return purchase.mayBeCash || (takers ?? purchase.takers).contains(key.owner)
         // Only a payment's own seller may report it as failed, unless it is a pay-later order's.
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:

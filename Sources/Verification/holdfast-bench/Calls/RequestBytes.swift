@@ -59,7 +59,7 @@ struct AdminKey: Hashable, Sendable {
 
     /// Takes the first line of a key file. Returns nil if it is empty or isn't valid in a header.
     init?(file: [UInt8]) {
-        let line = (file.decodedText ?? file).prefix {
+        let line = (file.textOfSecret ?? file).prefix {
             $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r")
         }
         text = String(decoding: line, as: UTF8.self).normalized

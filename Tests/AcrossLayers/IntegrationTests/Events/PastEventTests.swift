@@ -19,7 +19,8 @@ extension ClusterTests {
         @Test func pastEventIsArchivedAndThenPurged() throws {
             try withCluster(.three) { cluster in
                 try cluster.startProvider()
-                let sale = try Sale(in: cluster, startsAt: "2020-01-01T20:00:00.000Z")
+                let sale = try Sale(
+                    in: cluster, startsAt: "2020-01-01T20:00:00.000Z", terms: Sale.withoutEnd)
                 let hold = try cluster.persist(sale.hold(["S-A-1", "S-A-2"], key: "a").asAdmin)
                 let id = try #require(hold["hold_id"]?.text, "\(hold.text)")
                 let commit = try cluster.persist(sale.purchase(id, key: "pay"))

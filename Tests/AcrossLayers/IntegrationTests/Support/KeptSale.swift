@@ -73,7 +73,8 @@ struct KeptSale {
 
     /// An event that was archived, and two of its orders that were changed since.
     static func leavePast(in cluster: TestCluster) throws -> [KeptRelease.Exchange] {
-        let sale = try Sale(in: cluster, key: "past", startsAt: "2020-01-01T20:00:00.000Z")
+        let sale = try Sale(
+            in: cluster, key: "past", startsAt: "2020-01-01T20:00:00.000Z", terms: Sale.withoutEnd)
         let given = try sale.buy(with: #""seat_ids":["S-A-1","S-A-2"]"#, user: "ann")
         let part = try sale.buy(with: #""seat_ids":["S-A-3","S-A-4"]"#, user: "ben")
         try cluster.kill([1])

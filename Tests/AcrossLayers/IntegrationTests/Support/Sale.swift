@@ -48,6 +48,9 @@ struct Sale {
         event = sale.event
     }
 
+    /// Terms with which even a past show sells.
+    static let withoutEnd = #","off_sale_at":"9000-01-01T00:00:00Z""#
+
     static func rowName(_ row: Int) -> String { String(UnicodeScalar(UInt8(65 + row))) }
 
     /// The request for a hold.

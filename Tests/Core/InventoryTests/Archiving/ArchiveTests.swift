@@ -250,7 +250,7 @@ import Testing
         restarted.inventory = try world.tables.restarted()
         func goOn(_ world: inout World) throws -> Tables.Shard {
             world.pass(.zero)
-            let next = world.newEvent("e")
+            let next = world.newEvent("e", startsAt: world.now)
             #expect(world.apply(next).tag == "event")
             _ = world.cancel(try world.booked(next.event, [0]).order)
             return world.tables[event.shard]

@@ -77,7 +77,8 @@ extension World {
             EventID.derived(owner: "owner", key: $0, in: .first, shardCount: Self.shardCount).shard
                 == shard
         }
-        let event = newEvent(try #require(key), startsAt: .zero)
+        var event = newEvent(try #require(key), startsAt: .zero)
+        event.terms.offSaleAt = WallTime(.max)
         #expect(apply(event).tag == "event")
         return event.event
     }

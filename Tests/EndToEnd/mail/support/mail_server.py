@@ -48,12 +48,12 @@ class Post:
         return "250 OK"
 
     @contextlib.contextmanager
-    def mailing(self):
+    def mailing(self, sender="Théâtre, Globe <box@example.org>"):
         nodes = [word for node in self.cluster.nodes for word in ("--url", node)]
         with (self.folder / "mail.log").open("a") as log, running(
                 PROGRAMS / "holdfast", "mail", *nodes, "--key-file",
                 self.cluster.folder / "admin-key", "--cursor-file", self.folder / "cursor",
-                "--from", "Théâtre, Globe <box@example.org>", "--shop-url", "https://shop.example/",
+                "--from", sender, "--shop-url", "https://shop.example/",
                 "--sendmail", self.folder / "sendmail", stderr=log):
             wait_until((self.folder / "cursor").exists, "the cursor")
             yield

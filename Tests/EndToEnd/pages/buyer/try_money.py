@@ -46,7 +46,7 @@ def test_prices_have_their_currencys_decimals(browser, cluster):
 
 def test_page_and_command_line_agree_on_decimals(browser, cluster):
     """The page and the command line each have a table."""
-    table = re.findall(r'"([A-Z]{3})": (\d)', source("CurrencyDecimals.swift"))
+    table = re.findall(r'"([A-Z]{3})": (\d)', source("Currency.swift"))
     in_swift = {code: int(decimals) for code, decimals in table}
     named = [*in_swift, *re.findall(r"\b([A-Z]{3}):", source("buyer/words.js"))]
     with visit(browser, cluster.url) as page:

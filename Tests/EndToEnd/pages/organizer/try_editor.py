@@ -210,8 +210,11 @@ def test_a_table_is_imported_as_a_hall(browser, cluster):
         press(page, "Read the table")
         expect(page.locator(".wrong")).to_contain_text("12-Jan")
         check_looks(page, "a table with a fault")
-        page.get_by_label("Or open a table").set_input_files(
-            {"name": "hall.txt", "mimeType": "text/plain", "buffer": TABLE.encode("utf-16")})
+        file = {"name": "hall.txt", "mimeType": "text/plain", "buffer": TABLE.encode("utf-16")}
+        page.get_by_label("Or open a table").set_input_files(file)
+        see(page, "Line 1 isn’t text in UTF-8")
+        page.get_by_label("The file’s encoding").select_option("UTF-16")
+        page.get_by_label("Or open a table").set_input_files(file)
         see(page, "Found 16 seats, 50 standing")
         press(page, "Use these seats")
         name_and_save(page, "Table Club")
@@ -226,7 +229,7 @@ def test_an_import_says_which_seats_go_first_and_lets_that_change(browser, clust
         press(page, "Import")
         page.get_by_label("Or open a table").set_input_files(
             {"name": "hall.png", "mimeType": "image/png", "buffer": page.screenshot()})
-        see(page, "this is a picture")
+        see(page, "Save the file as “CSV UTF-8”")
         page.get_by_label("Paste a table").fill(BLOCKS)
         press(page, "Read the table")
         see(page, "begins with Left, row A")

@@ -5,6 +5,7 @@ import SeatingPlans
 /// Seating plans, in the files that people really have.
 enum SeatingPlanProperties {
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
+        try checkAsOtherTables(input)
         let file: PlanFile
         do {
             file = try PlanFile(input)
@@ -24,6 +25,24 @@ enum SeatingPlanProperties {
         try require((plan.drawing == nil) == (plan.drawingBody == nil), "every seat is drawn")
         try checkIsVenue(plan)
         return .accepted
+    }
+
+    private static let hall = try? PlanFile(Array("Section,Row,Seat\nStalls,A-B,1-20".utf8)).plan
+
+    /// The same reader opens lists of prices and of orders.
+    private static func checkAsOtherTables(_ input: [UInt8]) throws(BrokenProperty) {
+        guard var draft = hall.map(PriceDraft.init) else { throw BrokenProperty("the hall is one") }
+        do throws(PlanErrors) {
+            _ = try Spreadsheet(input, choices: [], exportColumns: ["Row"]) { name, _ in (name, 0) }
+        } catch {
+            try requireCanBeShown(error.errors.map(\.description))
+        }
+        draft.prices = [SectionPrice(section: "*", amount: 1)]
+        do { try draft.read(seatList: input, currency: "EUR") } catch {
+            return try requireCanBeShown(error.errors.map(\.description))
+        }
+        try requireCanBeShown(draft.notes + draft.warnings)
+        try require(draft.prices.allSatisfy { $0.amount >= 0 }, "no price is negative")
     }
 
     /// A terminal obeys control characters.

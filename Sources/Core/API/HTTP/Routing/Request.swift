@@ -98,11 +98,6 @@ extension RequestDecoder {
             incoming = request.incoming
             return decision
         } catch let error where error.code == .malformedRequest && route.request != nil {
-            // The route expects JSON and couldn't parse it. If the body has a byte-order mark,
-            // another encoding or unusual spaces, repair that and decode it again.
-            if let normalized = normalizedJSON(body) {
-                return decode(&incoming, body: normalized, at: now, random: random)
-            }
             return .respond(incoming.problemResponse(error.withErrorPosition(in: body)))
         } catch {
             return .respond(request.incoming.problemResponse(error))

@@ -155,7 +155,7 @@ extension Incoming {
     }
 
     private func reference(in body: [UInt8]) throws(JSONError) -> String? {
-        var json = JSONReader(normalizedJSON(body) ?? body)
+        var json = JSONReader(body)
         try json.beginObject()
         if endpoint == .purchase {
             guard try json.skip(toMember: "paid") else { return nil }

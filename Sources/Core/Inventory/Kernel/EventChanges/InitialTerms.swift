@@ -30,7 +30,9 @@ extension CreateEvent {
     private static let usualLength = Milliseconds.seconds(6 * 3_600)
 
     /// When the show counts as over for its sale.
-    var overAt: WallTime { endsAt ?? startsAt + Self.usualLength }
+    var overAt: WallTime {
+        endsAt ?? min(startsAt, WallTime(.max - Self.usualLength.rawValue)) + Self.usualLength
+    }
 
     /// When the sale to the public ends. Nil if it doesn't.
     @inline(__always) func saleEnd(_ offSaleAt: WallTime?, _ level: FeatureLevel) -> WallTime? {

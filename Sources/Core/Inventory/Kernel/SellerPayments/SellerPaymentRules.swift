@@ -261,7 +261,10 @@ extension EventShard {
             addSecondCharge(command, to: index, at: now)
         case .addReference(let payment):
             index = payment
-            addReference(command.reference, by: requestingKey, to: index)
+            // Any seller may report without `refundsIfUnused`, so that earns no right to refund.
+            let row = payments[index].row
+            let isByTaker = command.refundsIfUnused == true || row.reservedUntil != nil
+            addReference(command.reference, by: isByTaker ? requestingKey : row.seller, to: index)
         case .refuse(let payment, let refusal, let cause):
             let report = RefusedReport(reference: command.reference, cause: cause)
             updatePayment(payment) { $0.refusedReports.append(report) }

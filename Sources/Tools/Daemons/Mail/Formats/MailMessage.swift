@@ -93,7 +93,8 @@ struct MailMessage {
         [
             "From: \(phrase(sender.name ?? name))\n <\(sender.address)>", "To: \(recipient)",
             "Subject: \(isPlain(subject) ? folded(subject) : encoded(subject))",
-            "Date: \(date(time))", "Message-ID: <\(id)@\(sender.domain)>",
+            "Date: \(date(time))",
+            "Message-ID: <\(id)@\(sender.address.split(separator: "@").last ?? "")>",
             "Auto-Submitted: auto-generated", "MIME-Version: 1.0",
         ]
     }

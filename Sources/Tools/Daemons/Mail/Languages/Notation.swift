@@ -1,4 +1,5 @@
 import CommandSupport
+import Primitives
 import SystemIO
 
 /// How a language writes times and money in the mail to buyers. The web pages get their formats

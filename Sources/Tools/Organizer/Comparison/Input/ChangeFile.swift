@@ -1,7 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 import Primitives
-import SystemIO
+import SeatingPlans
 
 /// A file with changes, webhooks' bodies or pages of the feed, one after another or in arrays.
 struct ChangeFile {
@@ -19,15 +19,14 @@ struct ChangeFile {
     /// Whether the file has changes, but none of a known type.
     var isUnread: Bool { changes.isEmpty && unknownCount > 0 }
 
-    init(_ path: String) throws {
-        let bytes = try readFile(path)
-        for (line, text) in Self.documents(in: bytes.decodedText ?? bytes) {
+    init(_ path: String, encoding: String? = nil) throws {
+        let file = try InputFile.export(at: path, encoding: encoding)
+        for (line, text) in Self.documents(in: file.bytes) {
             isBlank = false
             do {
-                guard let document = try? JSONValue(parsing: Array(text)) else {
-                    throw CommandError("this is not JSON")
-                }
-                try read(document)
+                try read(FileText(Array(text)).json())
+            } catch let error as PlanErrors {
+                throw CommandError("\(path), from line \(line) on: \(error.errors[0])")
             } catch {
                 throw CommandError("\(path), line \(line): \(error)")
             }

@@ -1,7 +1,7 @@
 import CommandSupport
 import HTTPProtocol
 import Primitives
-import SystemIO
+import SeatingPlans
 
 // Reads a payment provider's list of charges for `holdfast reconcile` and `holdfast order compare`.
 
@@ -55,18 +55,18 @@ struct ChargeFile {
     private(set) var warnings: [String] = []
 
     /// - Parameter statuses: the values of `--status`.
-    init(_ path: String, for purpose: Purpose = .repair, statuses: [String] = []) throws {
+    init(
+        _ path: String, for purpose: Purpose = .repair, statuses: [String] = [],
+        encoding: String? = nil
+    ) throws {
         self.purpose = purpose
         words = try StatusWords(statuses)
-        let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
-        // Text that isn't Unicode is read as Latin-1.
-        let text = bytes.decodedText ?? bytes.flatMap { Unicode.Scalar($0).utf8 }
-        let first = text.first { $0 > 0x20 }
-        if first == nil {
+        let text = try InputFile.export(at: path, encoding: encoding)
+        if text.isBlank {
             isBlank = true
-        } else if first == UInt8(ascii: "{") {
-            try read(JSONValue(parsing: text), path)
-        } else if let table = ChargeTable(text) {
+        } else if text.bytes.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") {
+            try read(InputFile.naming(path, text.json), path)
+        } else if let table = try ChargeTable(text, path) {
             let isShopsOwnList = Set(Self.shopColumns).isSubset(of: table.names)
             try isShopsOwnList ? readShopsList(table, path) : readExport(table, path)
         } else {

@@ -26,17 +26,15 @@ struct ChargeTable {
 
         /// Nil if the cell is blank.
         func money(_ name: String) throws(CommandError) -> Int64? {
-            guard var text = self[name] else { return nil }
+            guard let text = self[name] else { return nil }
+            // A spreadsheet also gives yen two decimals.
+            let zeros = [".0", ",0", ".00", ",00"].first(where: text.hasSuffix) ?? ""
+            let cell = String(text.dropLast(currency.decimals == 0 ? zeros.count : 0))
             // Many providers export a refund as a negative amount.
-            if self["refund_of"] != nil, text.first == "-" { text.removeFirst() }
-            let currency = currency
-            do {
-                return try currency.minorUnits(inTable: text)
-            } catch {
-                guard let amount = try? currency.minorUnits(inTable: text.unformatted(currency))
-                else { throw error }
-                return amount
-            }
+            guard let amount = currency.amount(inCell: cell),
+                amount >= 0 || self["refund_of"] != nil
+            else { throw currency.refusal(of: text) }
+            return abs(amount)
         }
 
         func amount() throws(CommandError) -> Int64 {
@@ -45,28 +43,22 @@ struct ChargeTable {
         }
     }
 
-    private static let titleLinesMax = 20
-
     /// The columns' names in lower case, with `_` between words.
     let names: [String]
     private let header: [String]
     private let body: DelimitedText
 
     /// Nil if none of the first lines is a header with an amount.
-    init?(_ text: [UInt8]) {
-        var readers = ",;\t|".utf8.map { DelimitedText(text, separator: $0) }
-        for _ in 0...Self.titleLinesMax {
-            for index in readers.indices {
-                let cells = readers[index].next()?.cells ?? []
-                let names = cells.map(\.asWord)
-                guard names.contains("amount") else { continue }
-                self.names = names
-                header = cells
-                body = readers[index]
-                return
+    init?(_ text: FileText, _ path: String) throws(CommandError) {
+        let found = try InputFile.naming(path) { () throws(PlanErrors) in
+            try DelimitedText.header(in: text.bytes) { cells in
+                cells.contains { $0.asWord == "amount" } ? cells.count : nil
             }
         }
-        return nil
+        guard let found else { return nil }
+        header = found.record.cells
+        names = header.map(\.asWord)
+        body = found.body
     }
 
     /// Skips blank rows, and the further headers of exports that were joined.
@@ -94,22 +86,6 @@ extension String {
     /// A column's name or a status in one spelling: `Charged back` is `charged_back`.
     var asWord: String {
         trimmed.lowercased().split { $0.isWhitespace || $0 == "-" }.joined(separator: "_")
-    }
-
-    /// An amount without a spreadsheet's formatting: `1 280,50 €` is `1280,50`, and in JPY,
-    /// `4500.00` is `4500`.
-    fileprivate func unformatted(_ currency: Currency) -> String {
-        var text = Substring(self)
-        if text.first?.isCurrencySymbol == true { text.removeFirst() }
-        if text.last?.isCurrencySymbol == true { text.removeLast() }
-        let groups = text.split { $0.isWhitespace || "'’".contains($0) }
-            .filter { $0 != currency.code }
-        guard groups.dropFirst().allSatisfy({ $0.prefix(while: \.isNumber).count == 3 }) else {
-            return self
-        }
-        let number = groups.joined()
-        let zeros = [".0", ",0", ".00", ",00"].first(where: number.hasSuffix) ?? ""
-        return String(number.dropLast(currency.decimals == 0 ? zeros.count : 0))
     }
 
     fileprivate var trimmed: String {

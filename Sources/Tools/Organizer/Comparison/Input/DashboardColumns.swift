@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Primitives
 
 /// Finds the needed columns in Stripe's or Razorpay's table, and reads a row as a charge.
 struct DashboardColumns {
@@ -31,6 +32,7 @@ struct DashboardColumns {
     private static let outcomes: [String: Charge.DisputeOutcome] = [
         "": .undecided, "needs_response": .undecided, "under_review": .undecided,
         "warning_needs_response": .undecided, "warning_under_review": .undecided,
+        "appeal_needs_response": .undecided, "appeal_under_review": .undecided,
         "won": .won, "warning_closed": .won, "lost": .lost, "prevented": .prevented,
     ]
 
@@ -144,7 +146,8 @@ struct DashboardColumns {
         } else if let meaning = words[word] {
             charge.dispute = meaning == .arrived ? .undecided : .lost
         } else {
-            charge.unknownStatuses.append(UnknownStatus(row: charge.id, word: word))
+            charge.unknownStatuses.append(
+                UnknownStatus(row: charge.id, word: word, isOfDispute: true))
         }
         guard charge.dispute == .lost else { return }
         charge.chargedBack = try row.money("disputed_amount") ?? charge.amount

@@ -39,10 +39,16 @@ struct UnknownStatus {
     /// The id of the charge or of its refund.
     let row: String
     let word: String
+    var isOfDispute = false
 
     var advice: String {
         let options = [StatusWords.Meaning.arrived, .failed].map {
             "`--status \(shellLine([word]))=\($0.rawValue)`"
+        }
+        if isOfDispute {
+            return "The dispute's status \"\(word)\" of \(row) isn't known. If such a dispute is "
+                + "open or won, add \(options[0]) to the command. Only if it is lost for good, add "
+                + options[1]
         }
         return "The status \"\(word)\" of \(row) isn't known. If such a row's money has moved, add "
             + "\(options[0]) to the command. Otherwise add \(options[1])"

@@ -1,4 +1,5 @@
 import CommandSupport
+import Primitives
 
 // Says how to settle a difference that `holdfast reconcile` has found. The commands only record
 // what has happened at the provider. They name an order by its number, because a nightly job mails

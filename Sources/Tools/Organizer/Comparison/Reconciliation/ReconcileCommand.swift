@@ -19,7 +19,7 @@ package enum ReconcileCommand {
         .option("--seller NAME", "expect only the payments that the key with this name took"),
         .option("--from TIME", "expect only the payments from this time on"),
         .option("--to TIME", "expect only the payments before this time"),
-        StatusWords.option,
+        StatusWords.option, InputFile.encoding,
     ]
 
     package static var command: Subcommand {
@@ -40,7 +40,8 @@ package enum ReconcileCommand {
         var expected = try period(arguments)
         let path = arguments.positionals[0]
         let file = try ChargeFile(
-            path, for: .reconciliation, statuses: arguments.values("--status"))
+            path, for: .reconciliation, statuses: arguments.values("--status"),
+            encoding: arguments.value("--encoding"))
         // A download that has failed leaves an empty file.
         guard !file.isBlank else { throw CommandError("\(path): no content") }
         let client = try OrganizerClient(arguments)

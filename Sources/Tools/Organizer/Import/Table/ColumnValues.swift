@@ -9,20 +9,18 @@ struct ColumnValues {
     private static let shownMax = 12
     private static let charactersMax = 80
 
-    let index: Int
     private let name: String
     /// The most frequent value comes first. Case doesn't matter, and an empty cell is "".
-    let values: [(text: String, lines: [OrderTable.Line])]
+    private let values: [(text: String, lines: [OrderTable.Line])]
 
     init(_ index: Int, of sheet: Spreadsheet<OrderColumn>, in lines: [OrderTable.Line]) {
-        self.index = index
         name = sheet.header[index].isEmpty ? "column \(index + 1)" : sheet.header[index]
         values = Dictionary(grouping: lines) { $0.text(at: index).lowercased() }.values
             .sorted { ($1.count, $0[0].number) < ($0.count, $1[0].number) }
             .map { ($0[0].text(at: index), $0) }
     }
 
-    var areFew: Bool { values.count <= Self.shownMax }
+    private var areFew: Bool { values.count <= Self.shownMax }
 
     /// Among many values, only the frequent ones and the empty cell are counted, so a "Refund ID"
     /// on some lines still shows. Nil if none stands out, as among barcodes.
@@ -71,17 +69,13 @@ struct LineSkip: CustomStringConvertible {
     func matches(_ line: OrderTable.Line) -> Bool { line.text(at: index).lowercased() == value }
 }
 
-extension OrderTable.Line {
-    func text(at index: Int) -> String { index < writtenCells.count ? writtenCells[index] : "" }
-}
-
 extension OrderTable {
     /// What the ignored columns have on the lines that would be booked.
     var ignoredValues: [ColumnValues] {
         let lines = sales.map(\.line).sorted { $0.number < $1.number }
         return sheet.header.indices.filter { index in
             role(at: index) == nil
-                && (!sheet.header[index].isEmpty || lines.contains { $0.allCells[index] != nil })
+                && (!sheet.header[index].isEmpty || lines.contains { $0[index] != nil })
         }.map { ColumnValues($0, of: sheet, in: lines) }
     }
 
@@ -105,7 +99,11 @@ extension OrderTable {
         let skipped = sheet.lines.filter(isSkipped)
         let numbers = Set(skipped.compactMap { try? number(in: $0, []) })
         let rest = hasTotals ? ", but for its whole total" : ""
-        return skips.map { "\($0) \(leavesOut(skipped.count(where: $0.matches)))" }
+        let counts = skips.map { skip in
+            let count = skipped.count(where: skip.matches)
+            return "\(skip) (leaves out \(count) \(count == 1 ? "line" : "lines"))"
+        }
+        return counts
             + orders.filter { numbers.contains($0.number) }.map {
                 "line \($0.line): order \($0.number) is booked without its skipped lines\(rest)"
             }

@@ -25,6 +25,10 @@ enum OrderColumn: String, CaseIterable {
     case firstName = "first name"
     case lastName = "last name"
     case email = "email address"
+    /// The person on a seat, for a line that names no buyer.
+    case guest = "guest's name"
+    case guestFirstName = "guest's first name"
+    case guestLastName = "guest's last name"
     /// Only the table of `holdfast order list --csv` has these.
     case reference, metadata
     /// In other systems' tables, only `--column` gives a column one of these meanings.
@@ -42,6 +46,9 @@ enum OrderColumn: String, CaseIterable {
         "currency": .currency, "status": .status, "ticket_type": .ticketType, "user_id": .user,
         "name": .name, "first_name": .firstName, "last_name": .lastName, "email": .email,
     ]
+
+    /// Those of `holdfast order list --csv` that no other table has together.
+    static let exportNames: Set = ["order_id", "seat_id", "confirmed_at", "refunded", "user_id"]
 
     /// The columns that say what was paid. The first one in this list that a table has counts.
     static let money: [Self] = [.seatPrice, .minorPrice, .amount, .orderTotal, .price, .total]
@@ -71,6 +78,9 @@ enum OrderColumn: String, CaseIterable {
         case .firstName: "firstname vorname"
         case .lastName: "lastname surname nachname"
         case .email: "holderemail email emailaddress customeremail buyeremail mail emailadresse"
+        case .guest: "attendeename attendee guestname guest"
+        case .guestFirstName: "attendeefirstname guestfirstname"
+        case .guestLastName: "attendeelastname guestlastname"
         case .refunded: "refunded"
         case .reference, .metadata: rawValue
         }
@@ -103,21 +113,6 @@ struct ColumnChoice: CustomStringConvertible {
     var description: String {
         let word = show.map { "show:\($0)" } ?? OrderColumn.roles.first { $1 == role }?.key
         return "`--column \(shellLine(["\(name)=\(word ?? "ignore")"]))`"
-    }
-
-    var purpose: String {
-        show == nil ? "to read it as the \(role?.rawValue ?? "")" : "to import only that show"
-    }
-
-    /// The same for two spellings of one show.
-    static func key(ofShow text: String) -> String {
-        if let exact = WallTime(rfc3339: Array(text.utf8)) { return exact.text }
-        guard let time = CellTime(text) else { return text.lowercased() }
-        let title = text.plainWords.filter { word in
-            word.count > 3 && !word.hasSuffix("day")
-                && !CellTime.months.joined().contains { word.hasPrefix($0) }
-        }
-        return "\(time.days) \(time.minute ?? 0) \(title)"
     }
 
     /// A later option replaces an earlier one for the same column or role, so that the option in a

@@ -116,7 +116,7 @@ extension OrderTable {
     }
 
     func money(in line: Line) throws(PlanError) -> Int64 {
-        if let named = line.cells[.currency], !currency.signs.contains(named.uppercased()) {
+        if let named = line.cells[.currency], !currency.isMeant(by: named) {
             throw sheet.makeError(line, .currency, "isn't the event's currency, \(currency.code)")
         }
         func amount(_ column: OrderColumn) throws(PlanError) -> Int64 {
@@ -151,7 +151,7 @@ extension OrderTable {
     /// Any column's amount, without its sign.
     /// - Parameter whole: what a percentage is taken of.
     func amount(_ line: Line, at index: Int, of whole: Int64) -> Int64? {
-        guard let text = line.allCells[index] else { return nil }
+        guard let text = line[index] else { return nil }
         if text.hasSuffix("%") || sheet.header[index].contains("%") {
             return Int8(text.filter { !"% ".contains($0) }.idText).map {
                 whole &* Int64($0.magnitude) / 100
@@ -163,29 +163,11 @@ extension OrderTable {
         return currency.amount(inCell: text, isMinor: isMinor && Int64(text) != nil).map(abs)
     }
 
-    /// Whether the line says how much has gone back.
-    func hasRefund(_ line: Line) -> Bool {
-        sheet.header.indices.contains {
-            let words = sheet.header[$0].plainWords
-            return line.allCells[$0] != "1" && amount(line, at: $0, of: 0) ?? 0 > 0
-                && Vocabulary.refund.isIn(words)
-                && ![Vocabulary.notMoney, .fee, .otherSubject].contains { $0.isIn(words) }
-        }
-    }
-
-    func states(in index: Int) -> [String: TicketState] {
-        let values = Set(sheet.lines.map { $0.allCells[index] ?? "" })
-        return TicketState.all(in: values, under: sheet.header[index])
-    }
-
     func guest(in line: Line) -> String? {
-        let name = guestColumns.compactMap { line.allCells[$0] }.joined(separator: " ")
-        let isAnswer = name.plainWords.allSatisfy {
-            Vocabulary.yes.has($0) || Vocabulary.no.has($0)
-        }
-        // "Visitor" may also say "returning".
-        let isWord = name.allSatisfy(\.isLowercase)
-        return !isAnswer && !isWord && Self.isOneLine(name, bytesMax: 256) ? name : nil
+        let parts = [line.cells[.guestFirstName], line.cells[.guestLastName]].compactMap(\.self)
+        let name = line.cells[.guest] ?? parts.joined(separator: " ")
+        // `Guest` may also say whether the buyer has no account.
+        return !TicketState.isAnswer(name) && Self.isOneLine(name, bytesMax: 256) ? name : nil
     }
 
     func ticketType(in line: Line) throws(PlanError) -> String? {

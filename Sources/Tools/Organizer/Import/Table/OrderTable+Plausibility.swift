@@ -1,11 +1,14 @@
 import CommandSupport
+import Primitives
 import SeatingPlans
 
-// Finds orders whose cells can all be read, but whose numbers don't fit together.
+// Finds orders whose cells can all be read, but may mean something else. It looks only at the
+// columns that the import reads. If the old system's figures match the table's, they settle this.
 
 extension OrderTable {
-    var implausibilities: [PlanError] {
-        var errors: [PlanError] = []
+    var doubts: [PlanError] {
+        var errors = unknownStatuses + missingStatuses
+        checkVagueHeader(&errors)
         checkUnit(&errors)
         checkQuantities(&errors)
         checkTotals(&errors)
@@ -13,17 +16,18 @@ extension OrderTable {
     }
 
     /// Finds the further lines of an order that isn't paid, if only first lines have a status.
-    var missingStatuses: [PlanError] {
+    private var missingStatuses: [PlanError] {
         guard let numberColumn, !statusColumns.isEmpty else { return [] }
         let orders = Dictionary(grouping: sheet.lines) { $0.cells[numberColumn] }.values
             .filter { $0.count > 1 }.sorted { $0[0].number < $1[0].number }
         let laterLines = orders.flatMap { $0.dropFirst() }
-        return statusColumns.flatMap { index, states -> [PlanError] in
-            guard states[""] == nil, laterLines.allSatisfy({ $0.allCells[index] == nil }) else {
-                return []
-            }
+        return statusColumns.flatMap { index -> [PlanError] in
+            let header = sheet.header[index]
+            guard laterLines.allSatisfy({ $0[index] == nil }),
+                TicketState("", under: header) == .paid
+            else { return [] }
             return orders.compactMap { lines in
-                guard states[lines[0].allCells[index] ?? ""]?.isUnsold == true,
+                guard TicketState(lines[0][index] ?? "", under: header) ?? .paid != .paid,
                     !lines.dropFirst().allSatisfy(isSkipped)
                 else { return nil }
                 return sheet.makeError(
@@ -33,6 +37,24 @@ extension OrderTable {
     }
 
     private var highestPrice: Int64 { event.prices.compactMap(\.amount).max() ?? 0 }
+
+    /// `Price` may be for each of a line's seats or for all, and `Total` for a line or its order.
+    private func checkVagueHeader(_ errors: inout [PlanError]) {
+        guard !isExport, moneyColumn == .price || moneyColumn == .total else { return }
+        let isPrice = moneyColumn == .price
+        let unclear =
+            isPrice
+            ? sales.first { $0.tickets.count > 1 && $0.amount > 0 }
+            : salesByOrder.first { $0.count > 1 && $0[0].amount > 0 }?.first
+        guard let unclear else { return }
+        let options = [isPrice ? OrderColumn.seatPrice : .orderTotal, .amount].map {
+            "\(choice(sheet.columns[moneyColumn], $0)) for the \($0.rawValue)"
+        }
+        errors.append(
+            sheet.makeError(
+                unclear.line, moneyColumn,
+                "has two readings; add \(options.joined(separator: ", or "))"))
+    }
 
     /// Reports totals that would be booked for other seats than they were paid for.
     private func checkTotals(_ errors: inout [PlanError]) {

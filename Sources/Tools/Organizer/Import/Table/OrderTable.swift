@@ -41,28 +41,23 @@ struct OrderTable {
     /// The column that says what was paid. `OrderColumn.money` lists the candidates.
     let moneyColumn: OrderColumn
     let numberColumn: OrderColumn?
-    /// Whether `holdfast order list --csv` wrote the table, which then has minor units.
-    let isExport: Bool
     /// Whether each seat repeats its row, so that `3-4` is an id and not a range.
     let seatsRepeatRows: Bool
-    /// The columns with a guest's name or its parts, for lines that name no buyer.
-    private(set) var guestColumns: [Int] = []
     let choices: [ColumnChoice]
     let skips: [LineSkip]
-    private(set) var statusColumns: [(index: Int, states: [String: TicketState])] = []
+    private(set) var statusColumns: [Int] = []
+    /// The statuses that aren't known. Their lines count as paid if the old system's figures match.
+    private(set) var unknownStatuses: [PlanError] = []
     private var indexByNumber: [String: Int] = [:]
     /// What each order cost, by its number, if the table has totals and not prices.
     private var totals: [String: Int64] = [:]
 
+    /// Whether `holdfast order list --csv` wrote the table, which then has minor units.
+    var isExport: Bool { sheet.isExport }
     var currency: Currency { event.currency }
     var hasTotals: Bool { moneyColumn == .total || moneyColumn == .orderTotal }
     var hasDeductions: Bool { Self.deductions.contains(where: isChosen) }
 
-    /// Other words, such as "open" and "received", count only after `--column NAME=status`.
-    private static let certainStatuses: Set = [
-        "confirmed", "paid", "sold", "booked", "completed", "valid", "bezahlt", "pending", "failed",
-        "expired",
-    ]
     private static let deductions: [OrderColumn] = [.discount, .refunded, .orderRefunded]
 
     /// - Parameter skips: the values of `--skip`, as they were typed.
@@ -71,7 +66,8 @@ struct OrderTable {
         _ hall: HallSeats
     ) throws {
         let sheet = try Spreadsheet(
-            file, choices: choices.map { ($0.name, $0.role) }, meaning: OrderColumn.meaning)
+            file, choices: choices.map { ($0.name, $0.role) },
+            exportColumns: OrderColumn.exportNames, meaning: OrderColumn.meaning)
         let has = { (column: OrderColumn) in sheet.columns[column] != nil }
         guard has(.seatID) || has(.seat) || has(.section) else {
             throw PlanError(
@@ -93,17 +89,20 @@ struct OrderTable {
         self.hall = hall
         errors = sheet.errors
         moneyColumn = money
-        isExport =
-            sheet.name(of: .order) == "order_id"
-            && sheet.lines.contains { $0.cells[.order].flatMap { OrderID($0) } != nil }
         numberColumn = [.order, .reference].first(where: has)
         seatsRepeatRows = sheet.lines.allSatisfy { line in
             guard let row = line.cells[.row], let seat = line.cells[.seat] else { return true }
             return seat.hasPrefix(row.idText + "-")
         }
         try checkMoneyHeader()
-        findColumns()
-        notes = [sheet.encodingNote].compactMap(\.self) + columnNotes
+        try checkUserColumn()
+        // A table may have the order's status beside the ticket's, and a chosen one beside both.
+        statusColumns = sheet.header.indices.filter {
+            sheet.chosenColumns.contains($0)
+                ? role(at: $0) == .status
+                : OrderColumn.meaning(sheet.header[$0].plainWords.joined(), "")?.role == .status
+        }
+        notes = columnNotes
         let lines = soldLines()
         for line in lines {
             do throws(PlanError) { try read(line) } catch { errors.append(error) }
@@ -111,7 +110,6 @@ struct OrderTable {
         settleAmounts(Dictionary(lines.map { ($0.number, $0) }) { first, _ in first })
         if !voidLines.isEmpty { notes.append("lines that aren't paid: \(voidLines.count)") }
         notes += skipNotes
-        errors += missingStatuses + implausibilities
     }
 
     // MARK: columns
@@ -133,8 +131,7 @@ struct OrderTable {
         if let position = sheet.chosenColumns.firstIndex(of: index) {
             return choices[position].role
         }
-        if statusColumns.contains(where: { $0.index == index }) { return .status }
-        if guestColumns.contains(index) { return .name }
+        if statusColumns.contains(index) { return .status }
         guard let role = sheet.columns.first(where: { $1 == index })?.key else { return nil }
         if role == numberColumn { return .order }
         if role == moneyColumn { return isExport && role == .price ? .minorPrice : role }
@@ -142,23 +139,19 @@ struct OrderTable {
         return OrderColumn.money.contains(role) || isForExport && !isExport ? nil : role
     }
 
-    /// The seat ids are among them, because a line's seat beats its id.
-    var unreadColumns: [Int] {
-        sheet.header.indices.filter { [nil, .seatID].contains(role(at: $0)) }
-    }
-
-    private mutating func findColumns() {
-        // A chosen status counts besides the table's own, and not instead of it.
-        statusColumns = sheet.header.indices.filter {
-            let meaning = OrderColumn.meaning(sheet.header[$0].plainWords.joined(), "")?.role
-            return role(at: $0) == .status
-                || isChosen(.status) && meaning == .status && !sheet.chosenColumns.contains($0)
-        }.map { ($0, states(in: $0)) }
-        let names = unreadColumns.filter { !sheet.chosenColumns.contains($0) }
-            .map { CrossCheck.Column($0, of: self) }
-            .filter { $0.isOnly(.guest, with: .namePart, .nameDetail) }
-        let whole = names.first { !$0.isNamed(.namePart) }
-        guestColumns = whole.map { [$0.index] } ?? names.prefix(2).map(\.index)
+    /// A `user_id` outlasts an erasure, and the door can't search for it. So a name or an address
+    /// must not become one.
+    private func checkUserColumn() throws(PlanError) {
+        guard let index = sheet.columns[.user], !isChosen(.user), !isExport,
+            sheet.header[index].plainWords == ["user"]
+                || sheet.lines.contains(where: { $0[index]?.contains(where: " @".contains) == true }
+                )
+        else { return }
+        let options = [OrderColumn.name, .email, .user].map { choice(index, $0) }
+        throw PlanError(
+            line: nil,
+            "the column \"\(sheet.header[index])\" may have names or addresses; add \(options[0]) "
+                + "or \(options[1]), or \(options[2]) if these are the ids in your shop")
     }
 
     /// Tells the operator how each column was read, and which columns were ignored.
@@ -177,7 +170,7 @@ struct OrderTable {
         guard currency.amount(inCell: name) == nil else {
             throw PlanError(line: nil, "the table has no header; add a line that names its columns")
         }
-        guard currency.isContradicted(by: name) else { return }
+        guard currency.other(in: name) != nil else { return }
         throw PlanError(
             line: nil,
             "the column \"\(name)\" isn't in the event's currency, \(currency.code); convert its "
@@ -190,25 +183,20 @@ struct OrderTable {
     private mutating func soldLines() -> [Line] {
         var sold = [Line]()
         let shows = zip(sheet.chosenColumns, choices).compactMap { index, choice in
-            choice.show.map { (index: index, key: ColumnChoice.key(ofShow: $0)) }
+            choice.show.map { (index: index, key: $0.normalized.lowercased()) }
         }
         let lines = sheet.lines.filter { !isTotal($0) }
         skippedLines = lines.filter(isSkipped).compactMap { leaveOut($0) }
         var returns = returns(amongSkipped: lines.filter(isSkipped))
         let kept = lines.filter { !isSkipped($0) }
-        let statusCounts = statusColumns.map { column in
-            Dictionary(kept.map { ($0.allCells[column.index]?.lowercased() ?? "", 1) }) { $0 + $1 }
-        }
         var otherShowCount = 0
         for line in kept {
             do throws(PlanError) {
-                if let show = shows.first(where: { line.allCells[$0.index] == nil }) {
+                if let show = shows.first(where: { line[$0.index] == nil }) {
                     throw sheet.makeError(line, at: show.index, "is empty; name the line's show")
                 }
-                let isOwn = shows.allSatisfy {
-                    line.allCells[$0.index].map(ColumnChoice.key) == $0.key
-                }
-                let state = isOwn ? try state(of: line, statusCounts) : nil
+                let isOwn = shows.allSatisfy { line[$0.index]?.lowercased() == $0.key }
+                let state = isOwn ? state(of: line) : nil
                 if state == .paid {
                     sold.append(line)
                     continue
@@ -217,7 +205,7 @@ struct OrderTable {
                 if state == .cancelled || state == .failed && signedMoney(in: line) < 0 {
                     returns.append(line)
                 }
-                if state == .pending || state == .unpaid {
+                if state == .pending {
                     notes.append(
                         "line \(line.number) is left out because it isn't paid, so its seats "
                             + "stay on sale"
@@ -229,6 +217,10 @@ struct OrderTable {
             }
         }
         if otherShowCount > 0 { notes.append("lines of other shows: \(otherShowCount)") }
+        if let show = shows.first, otherShowCount == kept.count {
+            let values = ColumnValues(show.index, of: sheet, in: kept).summary ?? ""
+            errors.append(PlanError(line: nil, "no line is for that show. The table has \(values)"))
+        }
         return isExport || returns.isEmpty ? sold : remove(returns, from: sold)
     }
 
@@ -259,38 +251,17 @@ struct OrderTable {
     }
 
     /// A line is paid only if none of its statuses says otherwise.
-    /// - Parameter counts: how many lines have each value, in lower case, for each status column.
-    private func state(of line: Line, _ counts: [[String: Int]]) throws(PlanError) -> TicketState {
-        var unknown: PlanError?
-        for ((index, states), counts) in zip(statusColumns, counts) {
-            let text = line.allCells[index] ?? ""
-            let state = states[text]
-            func error(_ advice: String) -> PlanError {
-                let message = "is unknown; write paid, pending or cancelled. \(advice)"
-                return sheet.makeError(line, at: index, message)
-            }
-            if !text.isEmpty, !isChosen(.status), [.paid, .failed, .pending].contains(state),
-                !Self.certainStatuses.contains(text.lowercased())
-            {
-                let unsold = Set(states.filter { $1.isUnsold }.keys.map { $0.lowercased() })
-                let count = unsold.reduce(0) { $0 + counts[$1, default: 0] }
-                throw error(
-                    "To read it as \(state == .paid ? "paid" : "unpaid"), add "
-                        + "\(choice(index, .status)) \(leavesOut(count))")
-            }
-            switch state {
-            case .paid: break
-            case .cancelled, .unpaid, .failed, .pending: return state ?? .pending
-            case .uneventful where isChosen(.status), .partial where hasRefund(line): break
-            case .uneventful, .partial, nil:
-                guard !text.isEmpty else { continue }
-                unknown = error(
-                    "If it means that the seats aren't sold, add \(skip(index, text)) "
-                        + "\(leavesOut(counts[text.lowercased(), default: 0])). If the column "
-                        + "doesn't matter, add \(choice(index, nil)) \(leavesOut(0))")
-            }
+    private mutating func state(of line: Line) -> TicketState {
+        let states = statusColumns.map { TicketState(line[$0] ?? "", under: sheet.header[$0]) }
+        if let unsold = states.compactMap(\.self).first(where: { $0 != .paid }) { return unsold }
+        for (index, state) in zip(statusColumns, states) where state == nil {
+            unknownStatuses.append(
+                sheet.makeError(
+                    line, at: index,
+                    "is unknown; write paid, pending or cancelled. If such seats aren't sold, add "
+                        + "\(skip(index, line.text(at: index))). Once only sold ones are left, add "
+                        + "\(choice(index, nil))"))
         }
-        if let unknown { throw unknown }
         return .paid
     }
 

@@ -1,5 +1,8 @@
 /// Combines two changes of one text, as diff3(1) does. Nil if both change the same lines, or lines
 /// that touch.
+///
+/// It doesn't run diff3, which reads only files, because the texts come from other machines and
+/// have keys in them. The standard library finds the differences.
 func merge(_ first: [UInt8], and second: [UInt8], from base: [UInt8]) -> [UInt8]? {
     let (original, one, other) = (lines(of: base), lines(of: first), lines(of: second))
     let kept = zip(positions(of: original, in: one), positions(of: original, in: other))

@@ -1,4 +1,5 @@
 import CommandSupport
+import Primitives
 
 /// Money that a payment provider has taken, as its dashboard exports it.
 struct Charge {

@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Primitives
 
 // What `holdfast order compare` prints for a line. No decision depends on these texts.
 

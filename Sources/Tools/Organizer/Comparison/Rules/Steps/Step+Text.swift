@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Primitives
 
 // What `holdfast order compare` prints for a step. No decision depends on these texts.
 
