@@ -174,8 +174,17 @@ def log_in() -> Response:
     if session.get("user_id", "").startswith("guest-") and request.form["customer"]:
         sql("INSERT OR IGNORE INTO guests VALUES (?, ?)", session["user_id"], user_id)
     session["user_id"] = user_id
-    hold_id = request.form.get("hold")
-    return redirect(f"/holds/{hold_id}" if hold_id else "/")
+    if not (hold_id := request.form.get("hold")):
+        return redirect("/")
+    require_owner(hold := client.read_hold(hold_id))
+    try:
+        hold = cashier.hold(hold["event_id"], key=hold_id, user_id=user_id, replaces=hold_id)
+    except holdfast.Problem as problem:
+        # Otherwise the guest has begun to pay, and the basket stays theirs.
+        if problem.code == "limit_exceeded":
+            client.release(hold_id)
+            flash("With these seats, you would have more than one customer may buy.")
+    return redirect(f"/holds/{hold['hold_id']}")
 
 
 def own_ids() -> list[str]:

@@ -116,6 +116,9 @@ class PricedSeat(TypedDict):
     ticket_type: str | None
     # How much of the price has gone back without a cancellation. Absent if none has.
     refunded: NotRequired[int]
+    # The id of the category that the seat had when its hold was made, or None. Absent if the event
+    # has never had categories.
+    category: NotRequired[str | None]
 
 
 class ExchangedSeats(TypedDict):
@@ -186,7 +189,7 @@ class BuyerSession(TypedDict):
 
 
 class HoldFields(Annotations, total=False):
-    """The seats to hold: either `seat_ids` or a `pick`."""
+    """The seats to hold: `seat_ids`, a `pick`, or those of the hold in `replaces`."""
 
     # The seats to hold, such as `STALLS-A-1`. Sellers may be allowed more than buyers.
     seat_ids: list[str]
@@ -196,6 +199,8 @@ class HoldFields(Annotations, total=False):
     #   seats, or standing places if the venue has nothing else.
     # - price_max: The highest price of a seat with the default ticket type, in minor units.
     # - price_min: The lowest such price. Only holds take it, and wishes don't.
+    # - category: The id of the category to choose from, with its standing places. Only holds take
+    #   it.
     # - together: If true, which is the default, the seats must be neighbours in one row. If false
     #   and there are no such seats, you get those nearest to one another.
     # - accessible: How many of the seats must be wheelchair places, or true for as many as
@@ -218,6 +223,9 @@ class HoldFields(Annotations, total=False):
     queue_ticket: str
     # Ticket type ids by seat id. Other seats get the event's first type.
     tickets: dict[str, str]
+    # A held hold, such as a guest's, which is released. The new hold gets its seats, prices and
+    # expiry. Only for sellers.
+    replaces: str
 
 
 class ChangeFields(Annotations, total=False):
@@ -433,14 +441,20 @@ class TicketType(TypedDict):
 
 
 class PriceCategory(TypedDict):
-    """A name for the seats that have a price. It changes no price."""
+    """A named set of an event's seats. A change of prices moves no seat out of it."""
 
+    # The category's id in holds, orders and picks. By default, it is the name.
+    id: NotRequired[str | None]
     # The name that buyers see, such as `Premium`.
     name: str
-    # The seats' price with the default ticket type, in minor units.
+    # The lowest price of its seats with the default ticket type, in minor units. It sets no price,
+    # and a request may leave it out beside `seats`.
     price: int
     # The seats' color on the map, such as `#7a0a8c`.
     color: NotRequired[str | None]
+    # Its sections, rows, runs and seats, as keys of `prices`. The most specific key of all
+    # categories wins. Without this field, the category takes the seats that have its `price`.
+    seats: NotRequired[list[str] | None]
 
 
 class Event(TypedDict):
@@ -494,11 +508,13 @@ class Event(TypedDict):
     venue_address: str | None
     # The number of the cluster that has this object. It is 0 unless several share an address.
     group: int
-    # Up to 32 names for prices. No two have the same price or the same name.
+    # Up to 32 named sets of seats. No two have the same id or the same name.
     price_categories: NotRequired[list[PriceCategory]]
     # How far the venue's clocks were to be ahead of UTC when `starts_at` was set. Show the start
     # with it, because a zone's rules can change. Absent if that isn't known.
     utc_offset_seconds: NotRequired[int]
+    # The venues that the event had before it gained seats, oldest first. Absent if there are none.
+    former_venue_ids: NotRequired[list[str]]
 
 
 class SeatRow(TypedDict):

@@ -71,6 +71,11 @@ export interface Seats extends Annotations {
     ticket_type: string | null;
     /** How much of the price has gone back without a cancellation. Absent if none has. */
     refunded?: number;
+    /**
+     * The id of the category that the seat had when its hold was made, or null. Absent if the event
+     * has never had categories.
+     */
+    category?: string | null;
   }[];
   /**
    * The price of the seats, in minor units. The hold of an exchange deducts the old seats, so its
@@ -119,7 +124,7 @@ export interface BuyerSession {
   user_id: string;
 }
 
-/** The seats to hold: either `seat_ids` or a `pick`. */
+/** The seats to hold: `seat_ids`, a `pick`, or those of the hold in `replaces`. */
 export interface HoldFields extends Annotations {
   /**
    * Your id for the buyer. It is never erased, so don't use an email address. A buyer's token makes
@@ -141,6 +146,8 @@ export interface HoldFields extends Annotations {
     price_max?: number;
     /** The lowest such price. Only holds take it, and wishes don't. */
     price_min?: number;
+    /** The id of the category to choose from, with its standing places. Only holds take it. */
+    category?: string;
     /**
      * If true, which is the default, the seats must be neighbours in one row. If false and there
      * are no such seats, you get those nearest to one another.
@@ -174,6 +181,11 @@ export interface HoldFields extends Annotations {
   queue_ticket?: string;
   /** Ticket type ids by seat id. Other seats get the event's first type. */
   tickets?: Record<string, string>;
+  /**
+   * A held hold, such as a guest's, which is released. The new hold gets its seats, prices and
+   * expiry. Only for sellers.
+   */
+  replaces?: string;
 }
 
 /** A change to a hold. Fields that you leave out stay as they are. */
@@ -411,14 +423,24 @@ export interface TicketType {
   sellers_only?: boolean | null;
 }
 
-/** A name for the seats that have a price. It changes no price. */
+/** A named set of an event's seats. A change of prices moves no seat out of it. */
 export interface PriceCategory {
+  /** The category's id in holds, orders and picks. By default, it is the name. */
+  id?: string | null;
   /** The name that buyers see, such as `Premium`. */
   name: string;
-  /** The seats' price with the default ticket type, in minor units. */
+  /**
+   * The lowest price of its seats with the default ticket type, in minor units. It sets no price,
+   * and a request may leave it out beside `seats`.
+   */
   price: number;
   /** The seats' color on the map, such as `#7a0a8c`. */
   color?: string | null;
+  /**
+   * Its sections, rows, runs and seats, as keys of `prices`. The most specific key of all
+   * categories wins. Without this field, the category takes the seats that have its `price`.
+   */
+  seats?: string[] | null;
 }
 
 /** One show at a venue, and what its seats cost. */
@@ -475,13 +497,17 @@ export interface Event {
   venue_address: string | null;
   /** The number of the cluster that has this object. It is 0 unless several share an address. */
   group: number;
-  /** Up to 32 names for prices. No two have the same price or the same name. */
+  /** Up to 32 named sets of seats. No two have the same id or the same name. */
   price_categories?: PriceCategory[];
   /**
    * How far the venue's clocks were to be ahead of UTC when `starts_at` was set. Show the start
    * with it, because a zone's rules can change. Absent if that isn't known.
    */
   utc_offset_seconds?: number;
+  /**
+   * The venues that the event had before it gained seats, oldest first. Absent if there are none.
+   */
+  former_venue_ids?: string[];
 }
 
 /** A row of seats. */

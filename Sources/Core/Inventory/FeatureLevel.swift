@@ -206,6 +206,10 @@ extension FeatureLevel {
     package var guardsHandovers: Bool { self >= .v16 }
     /// Whether an event remembers the offset from UTC with which its start was meant.
     package var keepsLocalStarts: Bool { self >= .v16 }
+    /// Whether a category has seats of its own, and isn't only a name for a price.
+    package var categoriesOwnSeats: Bool { self >= .v16 }
+    /// Whether an organizer may exchange seats during a pause.
+    package var exchangesInPauses: Bool { self >= .v16 }
     /// Whether an event can have certificates.
     package var hasCertificates: Bool { self >= .v9 }
     /// Whether an entry may name the calls that asked for its commands.

@@ -150,6 +150,16 @@
     case saleOutlastsShow = "sale-outlasts-show"
     /// A show is postponed, and its sale still ends before the former date.
     case saleEndLeftBehind = "sale-end-left-behind"
+    /// A sold seat that was taken out goes on sale again once it is free.
+    case takenSeatUnmarked = "taken-seat-unmarked"
+    /// During a pause, an organizer exchanges seats for more seats.
+    case pausedExchangeGrows = "paused-exchange-grows"
+    /// A seat that is newer than its hold costs what the hall's last seat once did.
+    case newSeatAtFormerPrice = "new-seat-at-former-price"
+    /// A hold shows its seats' present categories.
+    case newCategoryForOldHold = "new-category-for-old-hold"
+    /// A hold that replaces another ignores its user's limit.
+    case replacedOverLimit = "replaced-over-limit"
     /// Orders of a cancelled event are not cancelled.
     case cancelledEventKept = "cancelled-event-kept"
     /// A hold that loses seats gets the current price instead of its own.

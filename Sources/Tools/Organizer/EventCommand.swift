@@ -71,8 +71,13 @@ package enum EventCommand {
                 examples: ["holdfast event show evt_…"], action: show),
             .client(
                 "set", "change what the options name",
-                description: "Prices that you don't name stay. --price SECTION=none removes one.",
-                parameters: [id, name, starts, price] + settings,
+                description: "Prices that you don't name stay. --price SECTION=none removes one, "
+                    + "and --price Premium=95 prices all seats of a category.",
+                parameters: [
+                    id, name, starts, price,
+                    .option(
+                        "--venue VENUE", "a venue with more seats, from `holdfast venue extend`"),
+                ] + settings,
                 examples: [
                     "holdfast event set evt_… --price Stalls-A=60",
                     "holdfast event set evt_… --prices seats.csv",
@@ -114,14 +119,32 @@ package enum EventCommand {
     private static var seatVerbs: [Subcommand] {
         [
             .client(
-                "block", "take free seats off sale", parameters: [id, .positional("SEAT…")],
-                examples: ["holdfast event block evt_… Stalls-A-1 Stalls-A-2"],
-                action: SeatBlocks(blocked: true).send),
+                "block", "take seats off sale",
+                description:
+                    "A SEAT may also be a section, a row, or a run such as Stalls-C-5..12.",
+                parameters: [
+                    id, .positional("SEAT…"),
+                    .option(
+                        "--include-taken",
+                        "also take out held and sold seats, and list their orders. They stay valid",
+                        "until you move their guests, and nobody else gets them"),
+                ],
+                examples: [
+                    "holdfast event block evt_… Stalls-A-1 Stalls-A-2",
+                    "holdfast event block evt_… Stalls-A --include-taken",
+                ], action: SeatBlocks(blocked: true).send),
             .client(
                 "unblock", "put blocked seats back on sale",
-                parameters: [id, .positional("SEAT…")],
+                parameters: [
+                    id, .positional("SEAT…"),
+                    .option("--include-taken", "don't refuse seats that are held or sold"),
+                ],
                 examples: ["holdfast event unblock evt_… Stalls-A-1"],
                 action: SeatBlocks(blocked: false).send),
+            .client(
+                "capacity", "block or free standing places until N are on sale or sold",
+                parameters: [id, .positional("SECTION"), .positional("N")],
+                examples: ["holdfast event capacity evt_… Pit 400"], action: SeatBlocks.setCapacity),
             .client(
                 "allot", "keep seats for buyers who name the allotment, such as a presale",
                 description: "Without seats, only the settings change. `none` removes a setting.",

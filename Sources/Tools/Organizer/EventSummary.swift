@@ -32,9 +32,11 @@ struct EventSummary {
         }
         add(event.prices)
         for category in event.priceCategories {
-            let price = "\(event.currency.text(category.price)) \(event.currency.code)"
+            let price =
+                category.price.map { "\(event.currency.text($0)) \(event.currency.code)" } ?? "-"
+            let id = category.id == category.name ? "" : " (\(category.id))"
             let color = category.color.map { "  \($0)" } ?? ""
-            lines.append(("category", "\(price)  \(category.name)\(color)"))
+            lines.append(("category", "\(price)  \(category.name)\(id)\(color)"))
         }
         for type in event.ticketTypes {
             lines.append(("type", "\(type.id ?? "")  \(type.name ?? "")"))

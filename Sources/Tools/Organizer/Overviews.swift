@@ -49,7 +49,7 @@ struct EventOverview {
     let endsAt, onSaleAt, offSaleAt, cancelAt: RecordedTime?
     let currency: Currency
     let prices: [Price]
-    let priceCategories: [PriceCategory]
+    let priceCategories: [SeatCategory]
     let ticketTypes: [TicketType]
     let seatsPerUserMax, utcOffsetSeconds: Int64?
     let refunds: (done: Int64, due: Int64)?

@@ -59,7 +59,7 @@ package struct VenueCommand {
             },
             .client(
                 "add", "create the venue, with the file's drawing, and print its id",
-                description: "A venue's seats can't be changed later.",
+                description: "A venue's seats can't be changed later, but `extend` adds some.",
                 parameters: Self.reading + [
                     .option("--key WORD", "create another venue from the same file"),
                     .option(
@@ -68,6 +68,13 @@ package struct VenueCommand {
                 examples: [
                     "holdfast venue add hall.csv --name 'City Hall' --time-zone Europe/Berlin"
                 ], action: add),
+            .client(
+                "extend", "create a venue with a venue's seats and the file's, and print its id",
+                description: "The file has the new sections, or the whole hall. A last standing "
+                    + "section may be longer. To move a show there, use `holdfast event set --venue`.",
+                parameters: [.positional("VENUE")] + Self.reading,
+                examples: ["holdfast venue extend ven_… orchestra-pit.csv"]
+            ) { try VenueExtension.run($0, SeatFile($0, drawingError: drawingError)) },
             .client(
                 "draw", "replace a venue's drawing with the file's, also during a sale",
                 parameters: [.positional("VENUE"), Self.file, InputFile.encoding],

@@ -4,7 +4,7 @@ import { alone, shortTime, words } from "./words.js";
 
 /**
  * @typedef {{name: string, starts_at: string, time_zone: string | null,
- *   venue_address?: string | null, prices?: object, price_categories?: object[],
+ *   venue_id?: string, venue_address?: string | null, prices?: object, price_categories?: object[],
  *   ticket_types?: {sellers_only?: boolean}[]}} Show
  */
 

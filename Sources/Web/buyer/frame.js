@@ -157,7 +157,8 @@ function follow({ venue, seats, allotment }, update, signal) {
         venue.event = data;
         showEvent(venue);
       }
-      if (what === "event" && needsNewSigns(first, venue.event)) start();
+      const hasGrown = first.venue_id !== venue.event.venue_id;
+      if (what === "event" && (hasGrown || needsNewSigns(first, venue.event))) start();
       else update();
     };
     // The stream knows only the public map.

@@ -91,12 +91,9 @@ export class Hall {
   #legend() {
     const { venue, currency } = this.scene;
     const sign = (kind, text) => make("li", {}, make(`i.sign.${kind}`), text);
-    // Prices that share a sign: from the lowest to the highest.
-    const range = (prices) => [...new Set([prices[0], prices.at(-1)])]
-      .map((price) => venue.signs.label(price, currency)).join(" – ");
     return make("ul.legend", {},
-      venue.signs.all.map(({ prices }) =>
-        make("li", {}, venue.signs.element(prices[0]), range(prices))),
+      venue.signs.all.map((one) =>
+        make("li", {}, venue.signs.element(one), venue.signs.label(one, currency))),
       sign("chosen-sign", words.legendChosen), sign("held-sign", words.legendHeld),
       sign("taken-sign", words.legendTaken),
       venue.accessible.size > 0 && sign("accessible-sign", words.legendAccessible));

@@ -39,7 +39,8 @@ export async function show(main, _, signal) {
   function draw() {
     const plays = new Map();
     for (const show of events.rows.filter(isUpcoming)) {
-      plays.set(playOf(show), [...plays.get(playOf(show)) ?? [], show]);
+      const play = playOf(show, events.rows);
+      plays.set(play, [...plays.get(play) ?? [], show]);
     }
     cards = new Map([...plays.values()].map((shows) => {
       const ids = shows.map((show) => show.event_id).join();

@@ -10,7 +10,8 @@ const refreshEveryMs = 1_000;
 export function describe({ venue, seats, chosen, mine, currency }, seat) {
   const state = mine.has(seat) ? words.isYours : chosen.has(seat) ? words.isChosen
     : words.states[seats.states[seat]];
-  return `${venue.name(seat)}, ${venue.signs.label(venue.price[seat], currency)}, ${state}`;
+  const label = venue.signs.label(venue.signs.of(seat), currency, [venue.price[seat]]);
+  return `${venue.name(seat)}, ${label}, ${state}`;
 }
 
 const priceOf = ({ first, count }, venue, currency) =>
@@ -69,7 +70,7 @@ export class SeatList {
     const count = make("span.count");
     this.#counts.push(count);
     const element = make("details.section", {}, make("summary", {},
-      venue.signs.element(section.lowest), make("strong", {}, section.name),
+      venue.signs.element(venue.signs.of(section.cheapest)), make("strong", {}, section.name),
       make("span", {}, priceOf(section, venue, currency)), count));
     const inside = make("div");
     element.append(inside);

@@ -8,6 +8,7 @@ import { booked, free, held } from "./seats.js";
  * @typedef {object} Scene
  * @property {{states: Uint8Array, free: number[]}} seats
  * @property {{sections: Section[], accessible: Set<number>, price: Float64Array,
+ *   signs: import("./signs.js").PriceSigns,
  *   sectionOf: Uint16Array, distance: (one: number, other: number) => number}} venue
  *
  * As a hold's `pick` in the API.
@@ -16,7 +17,7 @@ import { booked, free, held } from "./seats.js";
  * @property {boolean} together
  * @property {number} [accessible]
  * @property {string[]} [sections]
- * @property {number} [price_min]
+ * @property {string} [category]
  * @property {number} [price_max]
  */
 
@@ -57,13 +58,13 @@ function* groups({ venue, seats }, rows, size, spaces) {
  * @param {Scene} scene @param {Pick} pick
  */
 export function quote(scene, pick) {
-  const { quantity, together, accessible = 0, sections: ids } = pick;
+  const { quantity, together, accessible = 0, sections: ids, category } = pick;
   const { venue, seats } = scene;
   const hasRows = venue.sections.some(({ rows }) => rows.length > 0);
   const sections = venue.sections.filter(({ id, rows }, index) => seats.free[index] > 0
-    && (ids ? ids.includes(id) : !hasRows || rows.length > 0));
-  const fits = (/** @type {number} */ seat) =>
-    venue.price[seat] >= (pick.price_min ?? 0) && venue.price[seat] <= (pick.price_max ?? Infinity);
+    && (ids ? ids.includes(id) : category || !hasRows || rows.length > 0));
+  const fits = (/** @type {number} */ seat) => venue.price[seat] <= (pick.price_max ?? Infinity)
+    && (!category || venue.signs.of(seat).category?.id === category);
   for (const row of sections.flatMap((section) => section.rows)) {
     const fitting = [...groups(scene, [row], quantity, accessible)]
       .filter((group) => group.every(fits));

@@ -38,8 +38,8 @@ export class Painter {
   readPrices() {
     const { venue } = this.scene;
     /** The picture of each seat while it is free. */
-    this.freePictures = Uint8Array.from(venue.price, (price, seat) =>
-      freePicture(venue.signs.of(price)) + venue.accessible.has(seat));
+    this.freePictures = Uint8Array.from(venue.price, (_, seat) =>
+      freePicture(venue.signs.of(seat)) + venue.accessible.has(seat));
     this.readColours();
   }
 
@@ -127,7 +127,7 @@ export class Painter {
   #floorColour({ section, index }) {
     const { venue, seats } = this.scene;
     return seats.free[index]
-      ? this.#colours.prices[venue.signs.of(section.lowest).index] : this.#colours.taken;
+      ? this.#colours.prices[venue.signs.of(section.cheapest).index] : this.#colours.taken;
   }
 
   #paintFloor(floor) {
@@ -153,11 +153,11 @@ export class Painter {
   }
 
   #number(seats, scale) {
-    const { labels, x, y, accessible, signs, price } = this.scene.venue;
+    const { labels, x, y, accessible, signs } = this.scene.venue;
     for (const seat of seats) {
       const size = Math.min(scale * 0.44, 15, (scale * 1.1) / labels[seat].length);
       if (this.#pictureOf(seat) < firstFreePicture || accessible.has(seat) || size < 7) continue;
-      const colour = this.#colours.inks[signs.of(price[seat]).index];
+      const colour = this.#colours.inks[signs.of(seat).index];
       this.lettering.draw([labels[seat]], [x[seat], y[seat]], { size, colour });
     }
   }

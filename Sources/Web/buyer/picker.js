@@ -29,10 +29,10 @@ export class Picker {
       ...venue.sections.map((section, index) => [index, section.name])]);
     this.priceMax = select("price-max", [["", words.anyPrice],
       ...venue.prices.map((price) => [price, priceText(price, currency)])]);
-    const { categories } = venue.signs;
+    const { named } = venue.signs;
     this.category = Object.assign(select("category", [["", words.anyCategory],
-      ...categories.map(({ price }) => [price, venue.signs.label(price, currency)])]), {
-      hidden: categories.length === 0, onchange: () => this.#setQuantity(this.quantity),
+      ...named.map((sign) => [sign.category.id, venue.signs.label(sign, currency)])]), {
+      hidden: named.length === 0, onchange: () => this.#setQuantity(this.quantity),
     });
     this.category.setAttribute("aria-label", words.category);
     this.wishes = make("details", { onchange: () => this.#setQuantity(this.quantity) },
@@ -78,16 +78,17 @@ export class Picker {
       quantity: this.quantity, together: this.#together.checked,
       // One wheelchair space. The other seats are for companions, beside it.
       ...(this.#accessible.checked && { accessible: 1 }),
-      ...(this.priceMax.value && { price_max: Number(this.priceMax.value) }),
-      ...(this.category.value && this.scene.venue.pickAt(Number(this.category.value))),
+      ...(this.category.value ? { category: this.category.value }
+        : this.priceMax.value && { price_max: Number(this.priceMax.value) }),
       ...(section && { sections: [section.id] }),
     };
   }
 
-  /** A waiting list or ballot knows no lowest price. */
+  /** A waiting list or ballot knows no category, so it gets that category's highest price. */
   #wishForList() {
-    const { price_min: _, ...wish } = this.#wish();
-    return wish;
+    const { category: id, ...wish } = this.#wish();
+    const sign = this.scene.venue.signs.named.find(({ category }) => category.id === id);
+    return sign ? { ...wish, price_max: sign.prices.at(-1) } : wish;
   }
 
   /** The price on the button is the pick's maximum, so the seats never cost more than it said. */

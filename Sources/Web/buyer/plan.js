@@ -8,7 +8,7 @@ import { words } from "./words.js";
  * @typedef {import("./geometry.js").Point} Point
  * @typedef {{id: string, places: number[], seats: number[]}} Row
  * @typedef {{id: string, name: string, first: number, count: number, standing: number,
- *   rows: Row[], lowest: number, isOnePrice: boolean}} Section
+ *   rows: Row[], lowest: number, cheapest: number, isOnePrice: boolean}} Section
  * @typedef {{sections: Section[], count: number, x: Float32Array, y: Float32Array,
  *   isDrawn: boolean}} Venue
  * @typedef {{points: Point[], text?: string, color?: string, section?: string}} DrawnShape

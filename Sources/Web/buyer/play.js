@@ -2,6 +2,7 @@
 import { call } from "../common/api.js";
 import { make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
+import { firstHall } from "../common/halls.js";
 import { serverTime } from "./clock.js";
 import { whyNoSeats } from "./offers.js";
 import { Seats } from "./seats.js";
@@ -21,7 +22,8 @@ import { onSaleFrom, priceFrom, saleState, shortTime, words } from "./words.js";
 /** A longer run has a button for its other dates. */
 const datesShownMax = 8;
 
-export const playOf = (/** @type {Show} */ { venue_id: venue, name }) => `${venue} ${name}`;
+/** @param {Show} show @param {Show[]} shows */
+export const playOf = (show, shows = []) => `${firstHall(show, shows)} ${show.name}`;
 
 /**
  * The `from` of a list that has all shows that aren't over. It is in whole hours so that caches can
@@ -63,8 +65,9 @@ export async function otherDates(show, signal) {
   const q = searchWords(show.name);
   const query = new URLSearchParams({ limit: "200", from: listedFrom(), ...(q && { q }) });
   const { body } = await call("GET", inGroupOf(show.event_id, `/events?${query}`), { signal });
+  const all = [show, ...body.data], play = playOf(show, all);
   const others = body.data.filter((/** @type {Show} */ one) =>
-    playOf(one) === playOf(show) && one.event_id !== show.event_id && isUpcoming(one));
+    playOf(one, all) === play && one.event_id !== show.event_id && isUpcoming(one));
   return others.length === 0 ? undefined
     : make("section.others", {}, make("h2", {}, words.otherDates), dates(others, signal));
 }

@@ -92,6 +92,15 @@ export class PriceKeys {
   }
 
   /**
+   * Each seat's index in the categories, or -1.
+   * @param {{seats?: string[]}[]} categories
+   */
+  members(categories) {
+    const keys = categories.flatMap(({ seats = [] }, index) => seats.map((key) => [key, index]));
+    return this.bySeat([Object.fromEntries(keys)], -1);
+  }
+
+  /**
    * Each seat's price. A later list overrides an earlier one.
    * @param {(Record<string, number> | undefined)[]} lists
    */

@@ -48,6 +48,7 @@ export class Sale {
   #refusals = [];
   #fares;
   #isReserving = false;
+  #venueID;
   #isCheckingChoice = false;
 
   /** Calls `showEvent()` when `event` is a newer version. */
@@ -55,6 +56,11 @@ export class Sale {
     Object.assign(this, { event, signal, showEvent });
     this.wishes = new Wishes(this);
     fill(this.side, this.#news, this.wishes.element, this.#shelf);
+  }
+
+  /** Whether seats were added that the map lacks. */
+  get #hasGrown() {
+    return this.#venueID !== undefined && this.#venueID !== this.event.venue_id;
   }
 
   get #isDraft() {
@@ -108,6 +114,7 @@ export class Sale {
     const address = this.event.venue_address ?? body.address;
     this.place.textContent = [body.name, address].filter(Boolean).join(" · ");
     this.venue ??= new Venue(body.sections, this.event);
+    this.#venueID = body.venue_id;
     return this.venue;
   }
 
@@ -156,7 +163,9 @@ export class Sale {
     }
     // The event may have changed since the waiting room's last poll.
     if (until) seats.mayHaveMissedEvent = true;
-    everySecond(() => this.#checkChoice(), signal);
+    // A new view would empty a basket's payment form.
+    const isBusy = () => this.#baskets.size > 0 || this.#isReserving;
+    everySecond(() => (this.#hasGrown && !isBusy() ? reopen() : this.#checkChoice()), signal);
     seats.follow((what, data, isPolled) => {
       if (what === "seats") {
         this.view.update();

@@ -22,6 +22,8 @@ export class Seats {
   mayHaveMissedEvent = document.hidden;
   /** Whether every poll reads the event, because the buyer is about to buy. */
   watchesEvent = false;
+  /** Whether the last map had more seats than the venue. */
+  hasGrown = false;
   #eventsTold = 0;
   #refusals = 0;
   #polls = 0;
@@ -56,8 +58,11 @@ export class Seats {
     const numbers = new DataView(bytes.buffer);
     // The map's tag is a place in the stream as well.
     this.#place = response.headers.get("ETag") ?? "";
-    this.states = new Uint8Array(numbers.getUint32(8, true));
-    for (let seat = 0; seat < this.states.length; seat += 1) {
+    // If seats were just added, the map and the venue may be from either side of that change.
+    const count = numbers.getUint32(8, true);
+    this.hasGrown = count > this.venue.count;
+    this.states = new Uint8Array(this.venue.count).fill(blocked);
+    for (let seat = 0; seat < Math.min(count, this.venue.count); seat += 1) {
       this.states[seat] = (bytes[12 + (seat >> 2)] >> ((seat & 3) * 2)) & 3;
     }
     this.free = freeBySection(this);
@@ -138,7 +143,7 @@ export class Seats {
       (await call("GET", path, { headers: this.authorization, signal, patienceMs: 0 })).body;
     await this.load(signal);
     tell("seats", null);
-    if (!readsEvent && !this.watchesEvent) return;
+    if (!readsEvent && !this.watchesEvent && !this.hasGrown) return;
     const event = await read(`/events/${this.event}?cached=true`);
     tell("event", event, true);
     if (event.waiting_room) tell("queue", await read(`/events/${this.event}/queue`));
@@ -179,7 +184,8 @@ export class Seats {
 
   #takeAll(sections) {
     for (const { id, first, rows } of this.venue.sections) {
-      const all = rows.length ? rows.map((row) => sections[id][row.id]).join("") : sections[id][""];
+      const known = sections[id] ?? {};
+      const all = (rows.length ? rows : [{ id: "" }]).map((row) => known[row.id] ?? "").join("");
       for (let seat = 0; seat < all.length; seat += 1) {
         this.#set(first + seat, letters.indexOf(all[seat]));
       }
@@ -187,6 +193,7 @@ export class Seats {
   }
 
   #set(seat, state) {
+    if (seat >= this.states.length) return;
     const change = (state === free) - (this.states[seat] === free);
     this.states[seat] = state;
     if (change) this.free[this.venue.sectionOf[seat]] += change;

@@ -1,11 +1,10 @@
-// How a price looks wherever seats are shown: its category's name, its colour and its shape.
+// How a seat looks wherever seats are shown: its category's name, its colour and its shape.
 import { make } from "../common/dom.js";
-import { groupBy } from "../common/grouping.js";
 import { channelsOf, distance, hexOf, seatColour } from "./colour.js";
 import { alone, priceText } from "./words.js";
 
 /**
- * @typedef {{name: string, price: number, color?: string}} Category
+ * @typedef {{id?: string, name: string, price?: number, color?: string, seats?: string[]}} Category
  * @typedef {{index: number, prices: number[], shade: number, shape: number,
  *   category?: Category}} Sign `shade` counts the colours of style.css
  */
@@ -30,31 +29,45 @@ const bandOf = (prices, price) =>
   Math.floor(prices.indexOf(price) * 2 * shadeCount / Math.max(prices.length, shadeCount));
 
 export class PriceSigns {
-  /** @type {Map<number, Sign>} */
-  #byPrice = new Map();
+  /** @type {Sign[]} */
+  #bySeat = [];
   #last = { theme: "", colours: [""] };
 
-  /** @param {number[]} prices of all seats, the lowest first @param {Category[]} categories */
-  constructor(prices, categories = []) {
-    const named = new Map(categories.map((category) => [category.price, category]));
-    const others = prices.filter((price) => !named.has(price));
-    const groups = groupBy(prices, (price) => named.get(price) ?? bandOf(others, price));
-    /** @type {Sign[]} */
-    this.all = Array.from(groups, ([band, some], index) => ({
-      index, prices: some, category: named.get(some[0]),
+  /**
+   * @param {ArrayLike<number>} prices each seat's @param {Category[]} categories
+   * @param {ArrayLike<number>} members each seat's index in `categories`, or -1
+   */
+  constructor(prices, categories, members) {
+    const ascending = (/** @type {Iterable<number>} */ some) =>
+      [...new Set(some)].sort((one, other) => one - other);
+    const all = Array.from(prices), others = ascending(all.filter((_, seat) => members[seat] < 0));
+    const bands = new Map(others.map((price) => [price, bandOf(others, price)]));
+    /** @type {Map<Category | number | undefined, Sign>} */
+    const signs = new Map();
+    all.forEach((price, seat) => {
+      const category = categories[members[seat]], band = bands.get(price) ?? 0;
+      const sign = signs.get(category ?? band)
+        ?? { index: 0, prices: [], category, shade: band >> 1, shape: band & 1 };
+      signs.set(category ?? band, sign);
+      if (sign.prices.at(-1) !== price) sign.prices.push(price);
+      this.#bySeat.push(sign);
+    });
+    for (const sign of signs.values()) sign.prices = ascending(sign.prices);
+    this.all = [...signs.values()].sort((one, other) => one.prices[0] - other.prices[0]);
+    /** The signs of the categories that have seats, the most expensive first. */
+    this.named = this.all.filter(({ category }) => category).reverse();
+    this.all.forEach((sign, index) => {
+      sign.index = index;
+      if (this.named.length === 0) return;
       // An organizer may choose colours that some buyers can't tell apart, so the shapes differ.
-      ...others.length < prices.length
-        ? { shade: index + Math.floor(index / shapes.length), shape: index % shapes.length }
-        : { shade: Number(band) >> 1, shape: Number(band) & 1 },
-    }));
-    for (const sign of this.all) for (const price of sign.prices) this.#byPrice.set(price, sign);
-    /** Those that have seats, the most expensive first. */
-    this.categories = this.all.flatMap(({ category }) => category ?? []).reverse();
+      sign.shade = index + Math.floor(index / shapes.length);
+      sign.shape = index % shapes.length;
+    });
   }
 
-  /** @param {number} price */
-  of(price) {
-    return this.#byPrice.get(price);
+  /** @param {number} seat */
+  of(seat) {
+    return this.#bySeat[seat];
   }
 
   /** Each sign's `#rrggbb` in the page's present theme. */
@@ -76,11 +89,10 @@ export class PriceSigns {
   }
 
   /**
-   * A price's sign for a legend or a list.
-   * @param {number} price @returns {HTMLElement}
+   * A sign for a legend or a list.
+   * @param {Sign} sign @returns {HTMLElement}
    */
-  element(price) {
-    const { shape = 0, index = 0 } = this.of(price) ?? {};
+  element({ shape, index }) {
     const element = make(shape === diamond ? "i.sign.diamond" : "i.sign");
     element.style.borderRadius = shapes[shape].map((radius) => `${radius * 100}%`).join(" ");
     const paint = () => { element.style.background = this.colours[index]; };
@@ -90,21 +102,22 @@ export class PriceSigns {
   }
 
   /**
-   * The sign and the name of a price's category, if it has one.
-   * @param {number} price
+   * The sign and the name of a seat's category, if it has one.
+   * @param {number} seat
    */
-  tag(price) {
-    const name = this.of(price)?.category?.name;
-    return name && make("small.category", {}, this.element(price), alone(name));
+  tag(seat) {
+    const sign = this.of(seat), name = sign?.category?.name;
+    return name && make("small.category", {}, this.element(sign), alone(name));
   }
 
   /**
-   * Such as “Premium · €75”, or only the price.
-   * @param {number} price @param {string} currency
+   * Such as “Premium · €75”, or “€20 – €25” for the lowest and the highest of several prices.
+   * @param {Sign} sign @param {string} currency
    */
-  label(price, currency) {
-    const name = this.of(price)?.category?.name;
-    return `${name ? `${alone(name)} · ` : ""}${priceText(price, currency)}`;
+  label({ category, prices: all }, currency, prices = all) {
+    const ends = [...new Set([prices[0], prices[prices.length - 1]])];
+    return (category?.name ? `${alone(category.name)} · ` : "")
+      + ends.map((price) => priceText(price, currency)).join(" – ");
   }
 }
 

@@ -79,28 +79,18 @@ export class Venue {
     for (const section of this.sections) {
       const all = this.price.subarray(section.first, section.first + section.count);
       section.lowest = all.reduce((low, price) => Math.min(low, price), Infinity);
+      section.cheapest = section.first + all.indexOf(section.lowest);
       section.isOnePrice = all.every((price) => price === section.lowest);
     }
     /** The prices that there are, the lowest first. */
     this.prices = [...new Set(this.price)].sort((one, other) => one - other);
-    this.signs = new PriceSigns(this.prices, this.event.price_categories);
+    const categories = this.event.price_categories ?? [];
+    this.signs = new PriceSigns(this.price, categories, this.priceKeys.members(categories));
   }
 
   /** The sign and the name of a seat's category, if it has one. */
   tag(seat) {
-    return this.signs.tag(this.price[seat]);
-  }
-
-  /** The part of a hold's `pick` that asks for the seats of one price. */
-  pickAt(price) {
-    const sections = this.sections.filter(({ first, count }) =>
-      this.price.subarray(first, first + count).includes(price));
-    // A pick leaves out standing places unless it names their section.
-    const isStanding = sections.every(({ standing }) => standing);
-    return {
-      price_min: price, price_max: price,
-      ...isStanding && { sections: sections.map(({ id }) => id) },
-    };
+    return this.signs.tag(seat);
   }
 
   /** Where a seat is: `{section, row}`; there is no row where people stand. */

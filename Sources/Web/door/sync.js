@@ -2,7 +2,7 @@
 // counts and conflicts, and keep the list of tickets fresh.
 import { NoAnswer, Refusal } from "../common/api.js";
 import { groupOf, isInvalidKey } from "../common/groups.js";
-import { ask, change, settings } from "./session.js";
+import { ask, change, readShow, settings } from "./session.js";
 import { overview, replaceList, settle } from "./store.js";
 
 /**
@@ -73,6 +73,21 @@ export function noteFailure(error) {
   return publish();
 }
 
+const hallEveryMs = 30_000;
+let hallReadAt = performance.now();
+
+/**
+ * Learns the names of seats that were added to the show.
+ * @param {import("./session.js").Show & {venue_id?: string}} show
+ */
+async function followHall(show) {
+  if (performance.now() - hallReadAt < hallEveryMs) return;
+  hallReadAt = performance.now();
+  if ((await ask("GET", `/events/${show.event_id}`)).venue_id === show.venue_id) return;
+  const grown = await readShow(show.event_id);
+  if (settings.show?.event_id === show.event_id) change({ show: grown });
+}
+
 async function round() {
   const { key, show } = settings;
   try {
@@ -84,6 +99,7 @@ async function round() {
     state.refusal = undefined;
     state.counts = { ...counts, event: show.event_id };
     refreshIfDue(show.event_id);
+    await followHall(show);
     await settle([], ownDuplicates(show.event_id, counts.duplicates));
   } catch (error) {
     // A refusal is stale if somebody has changed the key or the show meanwhile.

@@ -74,13 +74,16 @@ export const setPresale = (event, name, body) =>
 
 /**
  * @param {string} event @param {string[]} ids
- * @param {{blocked: boolean, allotment?: string}} how
+ * @param {{blocked: boolean, allotment?: string, include_taken?: boolean}} how
+ * @returns {Promise<string[]>} with `include_taken`, the ids of the orders that have these seats
  */
 export async function block(event, ids, how) {
+  const orders = [];
   for (let first = 0; first < ids.length; first += seatsPerCallMax) {
     const body = { seat_ids: ids.slice(first, first + seatsPerCallMax), ...how };
-    await ask("POST", `/events/${event}/blocks`, { body });
+    orders.push(...(await ask("POST", `/events/${event}/blocks`, { body })).body.order_ids ?? []);
   }
+  return [...new Set(orders)];
 }
 
 /**

@@ -7,7 +7,7 @@ const fieldNames = {
   starts_at: "start", ends_at: "end", on_sale_at: "start of sales", off_sale_at: "end of sales",
   ticket_types: "ticket types", max_seats_per_user: "seats per buyer",
   hold_ttl_seconds: "time to pay", listed: "listing", image_url: "picture",
-  cancel_at: "cancellation", price_categories: "price categories",
+  cancel_at: "cancellation", price_categories: "price categories", venue_id: "seats",
 };
 
 /**

@@ -127,8 +127,8 @@ export function bestSeats(sale, seats, source, signal) {
   const { basket } = sale, { venue } = basket;
   /** @type {[string, object][]} */
   const wishes = [["Anywhere", {}]];
-  for (const { price } of venue.signs.categories) {
-    wishes.push([venue.signs.label(price, basket.show.currency), venue.pickAt(price)]);
+  for (const sign of venue.signs.named) {
+    wishes.push([venue.signs.label(sign, basket.show.currency), { category: sign.category?.id }]);
   }
   if (venue.sections.length > 1) {
     for (const { id, name } of venue.sections) wishes.push([name, { sections: [id] }]);

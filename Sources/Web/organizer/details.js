@@ -132,7 +132,7 @@ async function review({ fields, before, known }, ticked, hall, send) {
   checkBody(after, hall);
   /** @type {DateChange[]} */
   const dates = [{ known, body: after, changes: difference(edit.before, after), doubt: [] }];
-  for (const date of ticked) dates.push(await carryOver(date, edit, hall));
+  for (const date of ticked) dates.push(await carryOver(date, edit));
   const moved = dates.filter(({ changes }) => changes.starts_at);
   const starts = moved.map(({ body }) => String(body.starts_at));
   const twice = starts.find((start, index) => starts.indexOf(start) < index);
@@ -162,9 +162,10 @@ export async function showDetails(panel, { show, tag, hall }, signal) {
   const draft = kept(place)
     ?? { fields: fieldsOf(show, hall), before: fieldsOf(show, hall), known: { show, tag } };
   const ticks = draft.ticks ??= {};
-  const play = playOf({ ...show, name: draft.before.name });
-  const others = (await showsBeside(show.event_id, signal)).filter((one) =>
-    playOf(one) === play && one.event_id !== show.event_id && !isOver(one));
+  const shows = await showsBeside(show.event_id, signal);
+  const play = playOf({ ...show, name: draft.before.name }, shows);
+  const others = shows.filter((one) =>
+    playOf(one, shows) === play && one.event_id !== show.event_id && !isOver(one));
   for (const one of others) ticks[one.event_id] ??= isAhead(one.starts_at);
   const forget = () => {
     keep(place, undefined);

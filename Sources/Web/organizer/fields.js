@@ -49,7 +49,8 @@ export function sectionTexts({ "*": usual, ...others }, currency, hall) {
 
 /** @param {Show["price_categories"]} categories @param {string} currency */
 export const categoryTexts = (categories, currency) =>
-  categories.map((one) => ({ ...one, price: amountText(one.price, currency) }));
+  categories.map((one) =>
+    ({ ...one, price: one.price === undefined ? "" : amountText(one.price, currency) }));
 
 /** @param {Partial<Show> & {currency: string}} show @param {Hall} hall */
 export function fieldsOf(show, hall) {
@@ -93,8 +94,11 @@ export const amountsOf = ({ prices: usual, types, categories, currency }) => ({
       sellers_only: Boolean(isOurs),
     };
   }),
-  price_categories: categories.map(({ name, price, color }, index) => ({
-    name: name.trim(), price: parseAmount(price, currency, categoryID(index, "price")), color,
+  price_categories: categories.map(({ id, name, price, color, seats }, index) => ({
+    // A renamed category keeps its id, which may be a new one's name.
+    id: id ?? (categories.some((one) => one.id === name.trim()) ? `${name.trim()} 2` : undefined),
+    name: name.trim(), color, seats: seats?.length ? seats : undefined,
+    price: seats?.length ? undefined : parseAmount(price, currency, categoryID(index, "price")),
   })),
 });
 
@@ -141,16 +145,17 @@ export function checkBody(body, hall) {
   checkPrices(body.prices, hall);
 }
 
-/**
- * A node would ignore a list that it can't use.
- * @param {import("../buyer/signs.js").Category[]} categories
- */
+/** @param {import("../buyer/signs.js").Category[]} categories */
 function checkCategories(categories) {
   categories.forEach(({ name, price }, index) => {
     const id = categoryID(index, "name");
     if (!name) throw new Mistake("Give the category a name.", id);
-    if (categories.slice(0, index).some((one) => one.name === name || one.price === price)) {
-      throw new Mistake("Each category needs a name and a price of its own.", id);
+    const earlier = categories.slice(0, index);
+    if (earlier.some((one) => one.name === name)) {
+      throw new Mistake("Each category needs a name of its own.", id);
+    }
+    if (price !== undefined && earlier.some((one) => one.price === price)) {
+      throw new Mistake("Select this category’s seats.", categoryID(index, "seats"));
     }
   });
 }

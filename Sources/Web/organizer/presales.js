@@ -7,9 +7,11 @@ import {
   toast,
 } from "./controls.js";
 import { confirmDespite, pastTimes } from "./doubts.js";
+import { askForSeats } from "./growth.js";
 import { loadSeats, manyAtOnce, seatPicker } from "./seating.js";
 import { isRefusal, keep, kept, read, refresh } from "./session.js";
 import { isOver, isPast } from "./status.js";
+import { guestsToMove, isTaken, takenOutSeats } from "./takenout.js";
 import { fromClock, toClock, when, zoneHint } from "./zones.js";
 
 /**
@@ -45,8 +47,9 @@ export async function showPresales(panel, opened, signal, part) {
   if (isOver(show)) return fill(panel, note("Sales are over, so there is nothing to hold back."));
   const seats = await loadSeats(opened, signal);
   const edited = presales.find((one) => part === `of:${encodeURIComponent(one.allotment)}`);
+  const takenOut = edited ? [] : await takenOutSeats(seats, signal);
   if (edited || part === "blocked") {
-    const own = await ownSeats(seats, presales, edited, signal);
+    const own = [...await ownSeats(seats, presales, edited, signal), ...takenOut];
     return chooseSeats(panel, opened, { seats, own, name: edited?.allotment }, signal);
   }
   const blockedCount = seats.states.filter((one) => one === blocked).length
@@ -64,7 +67,10 @@ export async function showPresales(panel, opened, signal, part) {
       make("div.actions", {}, button("New presale", () => editPresale(opened, presales)))),
     card("Blocked seats", hint(`${counted(blockedCount, "seat")} blocked. Nobody can buy a blocked `
       + "seat, such as one that is broken or needed for a camera."),
-    make("div.actions", {}, link("Block or unblock seats", `${here}/blocked`))));
+    make("div.actions", {}, link("Block or unblock seats", `${here}/blocked`))),
+    await guestsToMove(show, seats.venue, takenOut, signal),
+    card("More seats", hint("Add a section or standing places. Sold tickets stay valid."),
+      make("div.actions", {}, button("Add seats", () => askForSeats(opened)))));
 }
 
 /**
@@ -155,7 +161,9 @@ async function ownSeats(seats, presales, edited, signal) {
  */
 function chooseSeats(panel, opened, { seats, own, name }, signal) {
   const id = opened.show.event_id, place = `seats/${id}/${name ?? ""}`, before = new Set(own);
-  for (const seat of own) {
+  // Held and sold seats can be blocked too, but can't be given to a presale.
+  const taken = new Set(name ? [] : [...seats.states.keys()].filter((one) => isTaken(seats, one)));
+  for (const seat of new Set([...own, ...taken])) {
     seats.states[seat] = free;
     seats.free[seats.venue.sectionOf[seat]] += 1;
   }
@@ -168,7 +176,9 @@ function chooseSeats(panel, opened, { seats, own, name }, signal) {
   });
   const count = make("p", { role: "status" });
   const changed = () => {
-    count.textContent = `${counted(chosen.size, "seat")} selected`;
+    const takenCount = [...chosen].filter((seat) => taken.has(seat)).length;
+    count.textContent = `${counted(chosen.size, "seat")} selected`
+      + (takenCount > 0 ? `, of which ${takenCount} held or sold` : "");
     keep(place, difference());
   };
   const picker = seatPicker(opened, seats, { chosen, changed }, signal);
@@ -181,7 +191,8 @@ function chooseSeats(panel, opened, { seats, own, name }, signal) {
     const ids = (/** @type {number[]} */ some) => some.map((seat) => seats.venue.id(seat));
     try {
       await block(id, ids(removed), { blocked: false });
-      await block(id, ids(added), { blocked: true, allotment: name });
+      await block(id, ids(added), name ? { blocked: true, allotment: name }
+        : { blocked: true, include_taken: true });
     } catch (error) {
       if (!isRefusal(error, "seats_unavailable")) throw error;
       toast("Some of these seats were just bought. Check the others, and save again.");
@@ -192,7 +203,8 @@ function chooseSeats(panel, opened, { seats, own, name }, signal) {
   }
   fill(panel, make("div.picking", {}, picker.element, card(name ?? "Blocked seats",
     hint(`Select the seats ${name ? "of this presale" : "to block"}. Seats that you deselect go `
-      + "on general sale."), manyAtOnce(seats, chosen, picker.redraw),
+      + `on general sale.${name ? "" : " Guests keep sold seats until you move them."}`),
+    manyAtOnce(seats, chosen, picker.redraw),
     form([count], { label: "Save seats", work, beside: [button("Discard", leave)] }))));
   changed();
 }

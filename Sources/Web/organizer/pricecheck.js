@@ -57,7 +57,7 @@ export async function priceWarnings(hall, draft) {
  */
 async function takePrices(file, encoding, fields, hall) {
   const { currency } = fields;
-  const categories = fields.categories.filter(({ name, price }) => name.trim() && price);
+  const categories = fields.categories.filter(({ name, seats }) => name.trim() && seats?.length);
   const draft = { ...amountsOf({ ...fields, categories }), currency };
   const answer = await review(hall, { ...draft, seat_list: await textOf(file, encoding) });
   Object.assign(fields, {

@@ -1,8 +1,7 @@
 // The part of a show's form that has its prices and ticket types.
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { amountOrNaN } from "./amounts.js";
-import { categoryCard } from "./categories.js";
+import { categoryCard, preview } from "./categories.js";
 import { bound, button, card, choice, counted, entry, hint, input, select } from "./controls.js";
 import { categoryID, priceable, priceID } from "./fields.js";
 import { seatListEntry } from "./pricecheck.js";
@@ -17,14 +16,14 @@ const unfoldedMax = 16;
 /**
  * One entry for all seats that have the same price of their own.
  * @param {import("./types.js").Venue} venue @param {import("./fields.js").PriceTexts} texts
- * @param {string | undefined} type @param {(text: string) => boolean} isShown
+ * @param {string | undefined} type @param {(seat: string) => boolean} isShown
  */
 function seatEntries(venue, texts, type, isShown) {
   const { usual, own } = splitPrices(venue, texts);
   const seatKeys = Object.keys(texts).filter((key) => !(key in usual));
   const keysByText = Map.groupBy(seatKeys, (key) => texts[key]);
   const groups = [...Map.groupBy(Object.keys(own), (seat) => own[seat])];
-  return groups.filter(([value]) => isShown(value)).map(([value, seats]) => {
+  return groups.filter(([, seats]) => seats.some(isShown)).map(([value, seats]) => {
     const keys = keysByText.get(value) ?? [];
     const price = input(
       { id: priceID(keys[0], type), value, inputMode: "decimal", placeholder: "As their row" });
@@ -56,10 +55,6 @@ export function priceCards(fields, hall, currency) {
   const isShown = ({ key, section }) =>
     key === section || key in fields.prices || fields.types.some((type) => key in type.prices);
 
-  /** @param {string} text */
-  const hasCategory = (text) => fields.categories.some(({ price }) =>
-    amountOrNaN(price, fields.currency) === amountOrNaN(text, fields.currency));
-
   /** @param {import("./fields.js").PriceTexts} texts @param {string} [type] */
   function priceEntries(texts, type) {
     const placeEntry = (/** @type {(typeof places)[0]} */ { key, label, section }) =>
@@ -69,7 +64,8 @@ export function priceCards(fields, hall, currency) {
       }));
     // A category's card has the price of its seats.
     const isUsual = !type || type === fields.types[0].id;
-    const seats = seatEntries(venue, texts, type, (text) => !isUsual || !hasCategory(text));
+    const members = isUsual && fields.categories.length > 0 && preview(fields, venue).members;
+    const seats = seatEntries(venue, texts, type, (seat) => !members || members[Number(seat)] < 0);
     const shown = places.filter(isShown), rows = shown.filter((one) => one.key !== one.section);
     if (rows.length + seats.length <= unfoldedMax) return [...shown.map(placeEntry), ...seats];
     return [...places.filter((one) => one.key === one.section).map(placeEntry),
@@ -115,11 +111,17 @@ export function priceCards(fields, hall, currency) {
       fields.prices[row.value] = "";
       return changed(priceID(row.value));
     };
-    const categories = categoryCard(fields, venue, { changed, openMap });
+    const usual = make("div.entries"), types = make("div.stack");
+    const redrawPrices = () => {
+      fill(usual, currency, priceEntries(fields.prices));
+      fill(types, fields.types.map(typeEntries));
+    };
+    redrawPrices();
+    const categories = categoryCard(fields, venue, { changed, openMap, redrawPrices });
     element.oninput = categories.update;
     fill(element,
       card("Prices", hint("Enter what one seat costs in each section."),
-        make("div.entries", {}, currency, priceEntries(fields.prices)),
+        usual,
         hall.sections.some(({ rows }) => rows) && make("div.actions", {},
           Object.assign(button("Price seats on the map", () => openMap()), { id: "price-seats" })),
         others.length > 0 && make("details", {}, make("summary", {}, "Give a row its own price"),
@@ -129,7 +131,7 @@ export function priceCards(fields, hall, currency) {
       card("Ticket types",
         hint("Offer reductions, such as for children. Buyers choose a type for each seat, "
           + "but don’t see those that are for the box office only."),
-        fields.types.map(typeEntries),
+        fields.types.length > 0 && types,
         fields.types.length < typesMax && make("div.actions", {},
           Object.assign(button("Add a ticket type", addType), { id: "add-type" }))));
   }

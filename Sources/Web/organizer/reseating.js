@@ -113,9 +113,9 @@ async function seatsFor(staged, hold, signal) {
   const own = seats.venue.numbers(hold.seat_ids), follow = seats.follow.bind(seats);
   const mark = () => own.forEach((seat) => { seats.states[seat] = free; });
   mark();
-  seats.follow = (tell) => follow(() => {
+  seats.follow = (tell) => follow((what, data) => {
     mark();
-    tell();
+    tell(what, data);
   }, signal);
   return seats;
 }

@@ -69,6 +69,7 @@ export async function copiedRun(hall, show, signal) {
 export function moveRun(run, hall) {
   Object.assign(run, { hallID: hall.venue_id, blocked: [] });
   for (const priced of [run.fields, ...run.fields.types]) priced.prices = {};
+  for (const category of run.fields.categories) category.seats = undefined;
   for (const presale of run.presales) Object.assign(presale, { seats: "all", copied: undefined });
 }
 

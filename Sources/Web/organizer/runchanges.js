@@ -4,7 +4,7 @@
 import { changeShow, isSame } from "./change.js";
 import { counted, explain, Mistake } from "./controls.js";
 import { bodyOf, checkBody, fieldsOf } from "./fields.js";
-import { unpricedVenue } from "./seating.js";
+import { hallOf, unpricedVenue } from "./seating.js";
 import { joinPrices, splitPrices } from "./seatkeys.js";
 import { ask, newest } from "./session.js";
 import { fromClock, toClock, when } from "./zones.js";
@@ -70,16 +70,16 @@ function carriedTypes(venue, own, before, after) {
 }
 
 /**
- * A date keeps its own price for a category that only gets another name or colour.
+ * A date keeps its own seats for a category that only gets another name or colour.
  * @param {Body["price_categories"]} own
  * @param {Body["price_categories"]} before @param {Body["price_categories"]} after
  */
 function carriedCategories(own, before, after) {
   /** @type {(list: typeof before, category: (typeof before)[0]) => typeof category | undefined} */
-  const twin = (list, { name, price }) =>
-    list.find((one) => one.name === name) ?? list.find((one) => one.price === price);
+  const twin = (list, { id, name }) =>
+    list.find((one) => id && one.id === id) ?? list.find((one) => one.name === name);
   const kept = own.flatMap((category) => {
-    const old = before.find(({ name }) => name === category.name), now = old && twin(after, old);
+    const old = twin(before, category), now = old && twin(after, old);
     return !old ? [category] : now ? [{ ...category, ...difference(old, now) }] : [];
   });
   return own && [...kept, ...after.filter((one) => !twin(before, one) && !twin(kept, one))];
@@ -122,18 +122,36 @@ function losesOwnPrice(venue, own, before, carried) {
   });
 }
 
+/**
+ * Leaves out the seats that were added only to the edited date.
+ * @param {Venue} venue @param {Body} body @returns {Body}
+ */
+function within({ priceKeys }, body) {
+  const isKnown = (/** @type {string} */ key) => priceKeys.read(key).length > 0;
+  const known = (/** @type {Body["prices"]} */ prices) =>
+    Object.fromEntries(Object.entries(prices).filter(([key]) => isKnown(key)));
+  return {
+    ...body, prices: known(body.prices),
+    ticket_types:
+      body.ticket_types.map((type) => ({ ...type, prices: type.prices && known(type.prices) })),
+    price_categories:
+      body.price_categories.map((one) => ({ ...one, seats: one.seats?.filter(isKnown) })),
+  };
+}
+
 /** @param {Show} show @param {unknown} error */
 const aboutDate = (show, error) => `${when(show.starts_at, show.time_zone)}: ${explain(error)}`;
 
 /**
  * Sends no change. Throws a `Mistake` that names the date if the edit doesn't fit it.
- * @param {Show} date @param {Edit} edit @param {Hall} hall @returns {Promise<DateChange>}
+ * @param {Show} date @param {Edit} whole @returns {Promise<DateChange>}
  */
-export async function carryOver(date, edit, hall) {
+export async function carryOver(date, whole) {
   const { body: show, headers } = await ask("GET", newest(`/events/${date.event_id}`));
+  const hall = await hallOf(show), venue = unpricedVenue(hall);
+  const edit = { ...whole, before: within(venue, whole.before), after: within(venue, whole.after) };
   try {
     const own = bodyOf(fieldsOf(show, hall), hall), { before, after } = edit;
-    const venue = unpricedVenue(hall);
     const body = {
       ...own, ...difference(before, after), ...carriedTimes(own, edit, hall), listed: own.listed,
       prices: carriedPrices(venue, own.prices, before.prices, after.prices),

@@ -8,7 +8,7 @@ import { figures, table } from "./figures.js";
 import { latest, orderLine } from "./orders.js";
 import { owedAt, owedList } from "./payouts.js";
 import { seatsIn, venueOf } from "./seating.js";
-import { isRefusal, key, watch } from "./session.js";
+import { isRefusal, key, refresh, watch } from "./session.js";
 import { isDraft } from "./status.js";
 import { followTotals } from "./totals.js";
 
@@ -21,9 +21,9 @@ const redrawEveryMs = 1_000, refundsEveryMs = 5_000;
 /**
  * @param {import("./types.js").Venue} venue @param {Totals} totals
  * @param {Seats | undefined} seats undefined if the show is archived
- * @param {{currency: string, status: string}} show
+ * @param {import("./types.js").Show} show
  */
-function overview(venue, totals, seats, { currency, status }) {
+function overview(venue, totals, seats, { currency, status, price_categories: categories }) {
   const rest = ["ended", "cancelled"].includes(status) ? "Unsold" : "Available";
   /** @param {import("./types.js").Section} section @param {number} state */
   const count = (section, state) =>
@@ -38,6 +38,8 @@ function overview(venue, totals, seats, { currency, status }) {
   });
   const sum = (/** @type {1 | 2 | 3} */ column) => rows.reduce((all, row) => all + row[column], 0);
   const heldBack = Math.max(0, venue.count - sum(1) - sum(2) - sum(3));
+  const byCategory = totals.categories?.map(({ category_id: id, sold, revenue }) =>
+    [categories.find((one) => one.id === id)?.name ?? id, sold, money(revenue, currency)]) ?? [];
   return [
     figures({
       Sold: sum(1), "In baskets or reserved": sum(2), [rest]: sum(3),
@@ -46,6 +48,8 @@ function overview(venue, totals, seats, { currency, status }) {
     card("By section", table(["Section", "Sold", "Held", rest, "Revenue"], rows),
       !seats ? hint("This show is archived, so it can’t be changed any more.") : heldBack > 0
         && hint(`${counted(heldBack, "seat")} blocked or kept for presales.`)),
+    byCategory.length > 0
+      && card("By category", table(["Category", "Sold", "Revenue"], byCategory)),
   ];
 }
 
@@ -81,6 +85,7 @@ export async function showSales(panel, opened, signal) {
       if (!isRefusal(error, "event_archived")) throw error;
       seats = undefined;
     });
+    if (seats?.hasGrown) refresh();
     const states = seats?.states.join("") ?? "";
     draw(await totalsAt(states !== shownStates), states);
   }

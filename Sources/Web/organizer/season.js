@@ -1,5 +1,6 @@
 // A subscriber's further dates, for which the till sells the same seats.
 import { fill, make } from "../common/dom.js";
+import { firstHall } from "../common/halls.js";
 import { presalesOf } from "./allotments.js";
 import { bound, choice, entry, explain, hint, input, note, toast } from "./controls.js";
 import { chosenPresale, whyNotSelling } from "./counter.js";
@@ -18,8 +19,9 @@ const datesMax = 30;
  * @param {Basket} basket @param {AbortSignal} signal
  */
 async function otherDates({ show: own, source }, signal) {
-  const shows = (await showsBeside(own.event_id, signal)).filter((show) =>
-    show.event_id !== own.event_id && show.venue_id === own.venue_id
+  const all = await showsBeside(own.event_id, signal), hall = firstHall(own, all);
+  const shows = all.filter((show) =>
+    show.event_id !== own.event_id && firstHall(show, all) === hall
       && show.currency === own.currency && show.status === "on_sale" && !isPast(show));
   return eachOf(shows, async (show) => {
     const needsPresale = source.presale || whyNotSelling(show);

@@ -6,7 +6,7 @@ import { alone, words } from "../buyer/words.js";
 import { make, onEnter } from "../common/dom.js";
 import { withinLimits } from "../common/progress.js";
 import { button, entry, input, select } from "./controls.js";
-import { isRefusal, key, read } from "./session.js";
+import { isRefusal, key, read, refresh } from "./session.js";
 import { isAhead } from "./zones.js";
 
 /** @typedef {{show: import("./types.js").Show, hall: import("./types.js").Hall}} Staged */
@@ -18,7 +18,7 @@ const halls = new Map();
 /** @type {WeakMap<import("./types.js").Hall, Promise<unknown>>} */
 const drawings = new WeakMap();
 
-/** @param {import("./types.js").Show} show @param {AbortSignal} signal */
+/** @param {import("./types.js").Show} show @param {AbortSignal} [signal] */
 export async function readHall({ venue_id: id }, signal) {
   /** @type {import("./types.js").Hall} */
   const hall = await read(`/venues/${id}`, signal);
@@ -30,7 +30,7 @@ export async function readHall({ venue_id: id }, signal) {
 
 /**
  * For views that need only the seats. These never change, and a stadium's are half a megabyte.
- * @param {import("./types.js").Show} show @param {AbortSignal} signal
+ * @param {import("./types.js").Show} show @param {AbortSignal} [signal]
  */
 export const hallOf = async (show, signal) => halls.get(show.venue_id) ?? readHall(show, signal);
 
@@ -162,7 +162,9 @@ export function seatPicker(staged, seats, choice, signal) {
     && { chooseAll, hint: `Drag over seats to select them. To move the map, ${way}.` };
   const view = new Hall(element, scene, { choose, enter, ...dragging }, signal);
   view.redraw(false);
-  const follow = () => seats.follow(() => view.update(), signal);
+  const follow = () => seats.follow((what, /** @type {any} */ event) =>
+    (what === "event" && event.venue_id !== staged.hall.venue_id ? refresh() : view.update()),
+  signal);
   const reprice = () => {
     venue.reprice();
     view.showPrices();

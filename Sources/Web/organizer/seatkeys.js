@@ -48,3 +48,46 @@ export function joinPrices(venue, usual, own) {
   }
   return prices;
 }
+
+/**
+ * The keys of each category: whole sections and rows where possible, and runs otherwise.
+ * @param {Venue} venue @param {Float64Array} members each seat's category, or -1
+ * @returns {Map<number, string[]>}
+ */
+export function categoryKeys(venue, members) {
+  /** @type {Record<string, number>[]} */
+  const [whole, own] = [{}, {}];
+  /** @type {(key: string, first: number, count: number) => boolean} */
+  const takeWhole = (key, first, count) => {
+    const [span, ...others] = venue.priceKeys.read(key);
+    const fits = span?.first === first && span.end === first + count && others.length === 0
+      && members.subarray(first, first + count).every((one) => one === members[first]);
+    if (fits) whole[key] = members[first];
+    return fits;
+  };
+  for (const { id, first, count, rows } of venue.sections) {
+    if (takeWhole(id, first, count)) continue;
+    for (const { id: row, seats } of rows) {
+      if (takeWhole(id ? `${id}-${row}` : row, seats[0], seats.length)) continue;
+      for (const seat of seats) own[seat] = members[seat];
+    }
+  }
+  const numbers = joinPrices(venue, whole, own);
+  return Map.groupBy(Object.keys(numbers), (key) => numbers[key]);
+}
+
+/**
+ * Each seat's category, or -1. A category without seats has those with its price that no other
+ * names, as it will once it is saved.
+ * @param {Venue} venue @param {{seats?: string[], price?: number}[]} categories
+ * @param {Float64Array} amounts each seat's price
+ */
+export function membersOf(venue, categories, amounts) {
+  const named = venue.priceKeys.members(
+    categories.map(({ seats }) => ({ seats: seats?.filter((key) => key !== "*") })));
+  return venue.priceKeys.members(categories).map((index, seat) => {
+    const byPrice = named[seat] >= 0 ? -1
+      : categories.findIndex(({ seats, price }) => !seats?.length && price === amounts[seat]);
+    return byPrice < 0 ? index : byPrice;
+  });
+}

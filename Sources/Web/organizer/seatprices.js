@@ -2,11 +2,12 @@
 import { free } from "../buyer/seats.js";
 import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { amountText, parseAmount } from "./amounts.js";
+import { parseAmount } from "./amounts.js";
+import { preview } from "./categories.js";
 import { button, counted, entry, form, hint, input, Mistake, select } from "./controls.js";
 import { amountsOf, checkPrices, priceTexts } from "./fields.js";
-import { manyAtOnce, seatPicker, venueOf } from "./seating.js";
-import { joinPrices, splitPrices } from "./seatkeys.js";
+import { manyAtOnce, seatPicker, unpricedVenue, venueOf } from "./seating.js";
+import { categoryKeys, joinPrices, splitPrices } from "./seatkeys.js";
 
 /**
  * The block that has two seats as its corners. Rows differ in length, so it is measured from the
@@ -32,19 +33,19 @@ function blockBetween(venue, corners) {
  */
 export function openSeatPrices(fields, hall, { opener, category = -1, edited }) {
   const { currency, types } = fields, closing = new AbortController();
-  const { price_categories: categories, ...amounts } = amountsOf(fields);
+  const amounts = amountsOf(fields), { categories, members } = preview(fields, unpricedVenue(hall));
   const lists = [amounts.prices, ...amounts.ticket_types.map((type) => type.prices ?? {})];
   checkPrices(lists[0], hall);
   const show = /** @type {import("./types.js").Show} */ (
-    { currency, prices: lists[0], price_categories: categories });
+    { currency, prices: lists[0] });
   const venue = venueOf({ show, hall }), chosen = /** @type {Set<number>} */ (new Set());
   // Sold seats can get a price too, because they may be returned, and are free on other dates.
   const seats = /** @type {import("./types.js").Seats} */ ({ venue,
     states: new Uint8Array(venue.count).fill(free), free: venue.sections.map((one) => one.count) });
   const status = make("p", { role: "status" }), price = input({ inputMode: "decimal" });
   const list = select([["", "Usual price"], ...types.map(({ id, name }) => [id, name])]);
-  const named = select([["", "None"], ...categories.map((one) =>
-    [amountText(one.price, currency), one.name || money(one.price, currency)])]);
+  const named = select([["", "Unchanged"], ["-1", "None"],
+    ...categories.map((one, index) => [String(index), one.name || `Category ${index + 1}`])]);
   const picker =
     seatPicker({ show, hall }, seats, { chosen, changed, mayDrag: true }, closing.signal);
 
@@ -56,13 +57,11 @@ export function openSeatPrices(fields, hall, { opener, category = -1, edited }) 
     between.disabled = chosen.size < 2;
   }
   function showPrices() {
-    // Categories are about the default type's prices.
-    const isDefault = list.selectedIndex <= 1;
+    const keys = categoryKeys(venue, members);
     Object.assign(show, {
       prices: lists[0], ticket_types: [{ prices: lists[list.selectedIndex] }],
-      price_categories: isDefault ? categories : [],
+      price_categories: categories.map((one, index) => ({ ...one, seats: keys.get(index) })),
     });
-    named.disabled = !isDefault;
     picker.reprice();
   }
   /** @param {number} [amount] without it, the seats lose their own price */
@@ -74,6 +73,14 @@ export function openSeatPrices(fields, hall, { opener, category = -1, edited }) 
     }
     lists[index] = joinPrices(venue, usual, own);
     [fields, ...types][index].prices = priceTexts(lists[index], currency);
+    if (named.value && amount !== undefined) {
+      for (const seat of chosen) members[seat] = Number(named.value);
+    }
+    // New categories keep the seats that the map has shown for them.
+    const keys = categoryKeys(venue, members);
+    fields.categories.forEach((one, at) => {
+      if (named.value || !one.seats?.length) one.seats = keys.get(at);
+    });
     const news = `${counted(chosen.size, "seat")}: ${
       amount === undefined ? "own price removed" : money(amount, currency)}`;
     chosen.clear();
@@ -109,10 +116,12 @@ export function openSeatPrices(fields, hall, { opener, category = -1, edited }) 
   // The default type's prices would hide a change to the usual ones from buyers.
   list.selectedIndex = Object.keys(lists[1] ?? {}).length > 0 ? 1 : 0;
   list.onchange = showPrices;
-  named.selectedIndex = category + 1;
-  price.value = named.value;
-  named.onchange = () => { price.value = named.value; };
-  price.oninput = () => { named.value = ""; };
+  named.value = category < 0 ? "" : String(category);
+  const suggest = () => {
+    price.value = fields.categories[Number(named.value || -1)]?.price ?? price.value;
+  };
+  named.onchange = suggest;
+  suggest();
   showPrices();
   document.getElementById("main")?.append(dialog);
   dialog.showModal();

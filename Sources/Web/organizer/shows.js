@@ -2,6 +2,7 @@
 import { money, number } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { inGroupOf } from "../common/groups.js";
+import { firstHall } from "../common/halls.js";
 import { presalesOf } from "./allotments.js";
 import { button, card, counted, hint, link, question, title } from "./controls.js";
 import { ask, isCashier, isIncomplete, read, readAll, readMerged, refresh } from "./session.js";
@@ -42,7 +43,8 @@ export const showsBeside = (id, signal, query, countMax = Infinity) => readAll(
  * The dates of one play have the same name and hall.
  * @param {Show} show
  */
-export const playOf = (show) => `${show.venue_id}/${show.name}`;
+export const playOf = (show, /** @type {Show[]} */ shows) =>
+  `${firstHall(show, shows)}/${show.name}`;
 
 /** @param {Show} show @param {AbortSignal} signal */
 async function salesOf(show, signal) {
@@ -108,7 +110,7 @@ function askToSell(drafts) {
 
 /** @param {Show[]} shows @param {Hall[]} halls @param {AbortSignal} signal */
 function plays(shows, halls, signal) {
-  return Array.from(Map.groupBy(shows, playOf).values(), (dates) => {
+  return Array.from(Map.groupBy(shows, (show) => playOf(show, shows)).values(), (dates) => {
     const model = dates.findLast((show) => !isOver(show)) ?? dates[0];
     const hall = halls.find((one) => one.venue_id === model.venue_id);
     const lines = dates.map((show) => dateLine(show, hall?.seat_count ?? 0, signal));

@@ -16,7 +16,7 @@ import { withOrigins } from "./order.js";
 import { buyerOf } from "./payouts.js";
 import { Sale } from "./sale.js";
 import { hallOf, loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
-import { keep, kept, key, mayUndo, read, refresh, takePassed } from "./session.js";
+import { isCashier, keep, kept, key, mayUndo, read, refresh, takePassed } from "./session.js";
 import { isPast } from "./status.js";
 import { targetChoice } from "./target.js";
 import { finish, unfinishedCard } from "./unfinished.js";
@@ -65,7 +65,9 @@ async function showTill(panel, staged, signal, returned) {
   if (earlier && Date.now() < (earlier.resumeUntil ?? 0)) return finish(place, earlier);
   // It takes the place of the map, because "Try again" books its seats, whatever is chosen by then.
   if (earlier) return fill(panel, unfinishedCard(place, earlier));
-  const obstacle = whyNotSelling(show, presale);
+  // An organizer may move guests during a pause.
+  const mayMove = returned && show.status === "paused" && !isCashier();
+  const obstacle = !mayMove && whyNotSelling(show, presale);
   if (obstacle) {
     return fill(panel, note(obstacle), show.status === "on_sale" && codeEntry(basket, true));
   }

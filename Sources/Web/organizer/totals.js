@@ -11,6 +11,7 @@ import { read } from "./session.js";
  * @property {number} sold
  * @property {number} revenue
  * @property {{section_id: string, sold: number, revenue: number}[]} sections
+ * @property {{category_id: string, sold: number, revenue: number}[]} [categories]
  * @property {Order[]} latest_orders
  */
 

@@ -10,6 +10,7 @@
  * @property {string | null} description
  * @property {string | null} image_url
  * @property {string} venue_id
+ * @property {string[]} [former_venue_ids]
  * @property {string | null} time_zone
  * @property {string} starts_at
  * @property {number} [utc_offset_seconds]
@@ -43,7 +44,8 @@
  * @property {string | null} time_zone
  * @property {string | null} address
  * @property {number} seat_count only in lists
- * @property {{id: string, name: string, rows?: {id: string}[]}[]} sections not in lists
+ * @property {{id: string, name: string, rows?: {id: string}[], standing?: number}[]} sections not
+ *   in lists
  *
  * @typedef {import("../buyer/plan.js").Section} Section
  * @typedef {object} Venue a hall's seats by number, from buyer/venue.js
@@ -58,7 +60,6 @@
  * @property {(ids: string[]) => number[]} numbers
  * @property {(seat: number, type?: TicketType) => number} priceAs
  * @property {(seat: number) => HTMLElement | undefined} tag
- * @property {(price: number) => object} pickAt
  * @property {import("../buyer/signs.js").PriceSigns} signs
  * @property {Show} event
  * @property {() => void} reprice

@@ -98,7 +98,9 @@ extension Sale {
     /// Sells a seat of a new event.
     fileprivate mutating func sell() -> OrderID? {
         let show = Show(.onSale, .plain, number: 1_000_000)
-        apply(.createEvent(show.creation))
+        var creation = show.creation
+        creation.terms.offSaleAt = now + .seconds(60)
+        apply(.createEvent(creation))
         return sell(at: show)
     }
 

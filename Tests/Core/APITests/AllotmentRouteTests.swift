@@ -34,7 +34,8 @@ import Testing
     client.key = Client.organizer
     let path = "/events/\(Sample.eventText)/blocks"
     func allotment(_ body: String) throws -> String? {
-        guard case .setBlocked(_, _, _, let allotment) = try client.write("POST", path, body) else {
+        guard case .setBlocked(_, _, _, let allotment, false) = try client.write("POST", path, body)
+        else {
             throw UnreadableResponse()
         }
         return allotment

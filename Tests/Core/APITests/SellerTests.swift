@@ -251,12 +251,14 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
     let table = incoming.rows(of: page, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     let columns = "order_id,status,user_id,seat_id,section,row,seat,price,currency,confirmed_at"
-    let added = "refunded,reference,ticket_type,holder_name,holder_email,metadata,payment_id"
+    let added =
+        "refunded,reference,ticket_type,holder_name,holder_email,metadata,payment_id"
+        + ",category"
     #expect(rows.first == "\(columns),\(added)")
     let payment = page.orders[0].order.payments[0].id.text
     #expect(rows.count == 3)
-    #expect(rows[1].contains(",confirmed,") && rows[1].hasSuffix(",0,,,,,,\(payment)"))
-    #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",700,,,,,,\(payment)"))
+    #expect(rows[1].contains(",confirmed,") && rows[1].hasSuffix(",0,,,,,,\(payment),"))
+    #expect(rows[2].contains(",cancelled,") && rows[2].hasSuffix(",700,,,,,,\(payment),"))
     #expect(rows[1].contains(",900" + "0,EUR,"))
     let path = "/events/\(Sample.eventText)/orders?status=confirmed"
     let confirmed = try client.incoming("GET", path, headers: [("Accept", "text/csv")])

@@ -129,7 +129,6 @@ private func expect(
         (.hold, "access_code", #"is unknown; did you mean "code"?"#),
         (.hold, "cart_id", "is unknown; put your own data into metadata"),
         (.cancel, "dry_run", "is unknown; use only seat_ids, refund"),
-        (.eventChange, "venue_id", "can't be changed"),
         (.eventChange, "currency", "can't be changed"),
         (.orderChange, "seat_ids", "can't be changed"),
         (.holdChange, "user_id", "can't be changed"),

@@ -33,8 +33,8 @@ import Testing
                 $0.prices = [SectionPrice(section: "*", amount: 2_000)]
             }
         default:
-            _ = test.world.amend(hold.id, adding: [1])
-            _ = test.world.observe(try test.world.begun(hold.id), .succeeded)
+            let amount = test.world.amend(hold.id, adding: [1]).hold?.amount
+            _ = test.world.observe(try test.world.begun(hold.id, expecting: amount), .succeeded)
         }
         try test.restart()
         let again = test.world.hold(test.event, [0, 10], key: "k", amounts: amounts)

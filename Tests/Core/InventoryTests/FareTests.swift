@@ -67,7 +67,7 @@ struct FareTests {
         #expect(changed.hold?.amount == 900)
         #expect(hold([0, 1], choice(1, "child")).tag == "hold held again")
         #expect(hold([0, 1]).tag == "refused key reused")
-        let payment = try world.begun(id)
+        let payment = try world.begun(id, expecting: 900)
         #expect(change(id, choice(2, "child")).tag == "refused payment pending")
         _ = world.observe(payment, .succeeded)
         #expect(world.cancel(payment.order, seats: [1]).order?.refunded == 200)

@@ -25,6 +25,7 @@ import Testing
     @Test mutating func presaleWithACodeNeedsNoTurn() throws {
         allot([0, 1, 2], code: "F4N")
         allot([3], code: nil, to: "friends")
+        world.open("friends", of: event)
         _ = world.setQueue(event)
         let hold = try #require(world.hold(event, seats: [0], allotment: fans).hold)
         #expect(world.grow(hold.id, by: [1]).tag == "hold held")

@@ -182,23 +182,22 @@ struct World {
 
     mutating func begin(
         _ hold: HoldID, key: String = "pay", provider: String = "simulated",
-        deadline: Milliseconds = .seconds(120), _ rule: DeadlineRule = .cancel
+        deadline: Milliseconds = .seconds(120), _ rule: DeadlineRule = .cancel,
+        expecting expected: Int64? = nil
     ) -> Outcome {
-        let (payment, order) = (bits(), bits())
-        return apply(
-            .shard(
-                hold.shard,
-                .beginPayment(
-                    BeginPayment(
-                        hold: hold, key: key, token: "tok_visa", provider: provider,
-                        payment: PaymentID(beside: hold, bits: payment),
-                        order: OrderID(beside: hold, bits: order), deadline: deadline,
-                        deadlineRule: rule))))
+        var command = BeginPayment(
+            hold: hold, key: key, token: "tok_visa", provider: provider,
+            payment: PaymentID(beside: hold, bits: bits()),
+            order: OrderID(beside: hold, bits: bits()), deadline: deadline, deadlineRule: rule)
+        command.expectedAmount = expected
+        return apply(.shard(hold.shard, .beginPayment(command)))
     }
 
     /// Begins a payment, which must succeed.
-    mutating func begun(_ hold: HoldID, key: String = "pay") throws -> PaymentDetails {
-        try #require(begin(hold, key: key).payment)
+    mutating func begun(_ hold: HoldID, key: String = "pay", expecting expected: Int64? = nil)
+        throws -> PaymentDetails
+    {
+        try #require(begin(hold, key: key, expecting: expected).payment)
     }
 
     mutating func observe(

@@ -52,10 +52,12 @@ struct SeatListTests {
 
     @Test func equalPricesAreMergedAndNamed() throws {
         var draft = try draft()
-        draft.categories = [PriceCategory(name: "premium", price: 1, color: "#7a0a8c")]
+        draft.categories = [SeatCategory(name: "premium", color: "#7a0a8c", seats: ["S-B-1"])]
         #expect(draft.take(table) == "S=6000 S-A-3..4=7500 S-B=4500 Pit=2000")
-        #expect(draft.categories.map(\.name) == ["Front", "Premium", "Back"])
-        #expect(draft.categories[1] == .init(name: "Premium", price: 7_500, color: "#7a0a8c"))
+        #expect(draft.categories.map(\.name) == ["Premium", "Front", "Back"])
+        #expect(
+            draft.categories[0]
+                == .init(id: "premium", name: "Premium", color: "#7a0a8c", seats: ["S-A-3..4"]))
         #expect(draft.warnings == [])
     }
 
@@ -119,7 +121,7 @@ struct SeatListTests {
             ("Section,Price\nS,45\npit,20", "S=4500 Pit=2000"),
             ("Section,Row,Price\nS,A,60\n,B,45\nPit,,20", "S=6000 S-B=4500 Pit=2000"),
             ("Section,Row,Price\nS,A,60\nS,,45", "S=6000 S-B=4500 Pit=7"),
-            ("Row,Price\nA-B,45", "S=4500 Pit=7"),
+            ("Row,Price\n\"A,B\",45", "S=4500 Pit=7"),
             ("seat_id,Price\nS-A-2,1", "S=7 S-A-2=100 Pit=7"),
             ("Section,Row,seat_id,Price\nS,A,S-A-2,1", "S=7 S-A-2=100 Pit=7"),
             ("Section,Row,Seat,Price\nS,A,2,1\nS,B,5,1", "S=7 S-A-2=100 S-B-5=100 Pit=7"),
@@ -204,11 +206,16 @@ struct SeatListTests {
         #expect(draft.take("Row,Seat,Wert\nA,1-2,4500", columns: ["Wert=price_cents"]) == "*=4500")
     }
 
-    @Test(arguments: [("X,1", "X,2", "has several prices"), ("X,1", "Y,1", "share a price")])
-    func categoriesNeedOnePriceEach(_ first: String, _ second: String, _ note: String) throws {
+    @Test(arguments: [
+        ("X,1", "X,2", ["X A B"]), ("X,1", "Y,1", ["X A", "Y B"]), (",1", "Y,1", ["Y B"]),
+    ])
+    func categoriesHaveTheirSeatsWhateverTheyCost(
+        _ first: String, _ second: String, _ expected: [String]
+    ) throws {
         var draft = try draft(at: "Row,Seat\nA,1-2\nB,1-2")
         _ = draft.take("Row,Seat,Category,Price\nA,1-2,\(first)\nB,1-2,\(second)")
-        #expect(draft.categories == [] && draft.notes.last?.contains(note) == true)
+        let found = draft.categories.map { ([$0.name] + ($0.seats ?? [])).joined(separator: " ") }
+        #expect(found == expected)
     }
 
     /// The ids clash: section `A` has the id of a row, and seat `A-1` that of another row.
@@ -289,7 +296,9 @@ struct PriceWarningTests {
     @Test func categoryFollowsTheDefaultTypesPrices() throws {
         var draft = try draft(["*": 30])
         draft.ticketTypes = [TicketType(id: "adult", name: "A", prices: list(["S": 50]))]
-        draft.categories = [30, 50, 70].map { PriceCategory(name: "P\($0)", price: $0) }
+        draft.categories = [30, 50, 70].map { (price: Int64) in
+            SeatCategory(name: "P\(price)", price: price)
+        }
         #expect(draft.warnings == ["no seat has the price of the category P70"])
     }
 }

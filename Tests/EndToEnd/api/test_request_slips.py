@@ -164,10 +164,10 @@ def test_a_show_is_not_cancelled_before_the_time_that_the_request_names(shop: Sh
     assert shop.read(event)["status"] == "on_sale"
 
 
-def test_an_events_venue_cannot_be_changed(shop: Shop) -> None:
+def test_an_events_currency_cannot_be_changed(shop: Shop) -> None:
     event = f"/events/{shop.event}"
-    answer = shop.send("PATCH", event, {"venue_id": shop.read(event)["venue_id"]})
-    assert answer.blame == (400, ["venue_id"])
+    answer = shop.send("PATCH", event, {"currency": "USD"})
+    assert answer.blame == (400, ["currency"])
     assert "can't be changed" in answer.body["detail"]
 
 

@@ -408,7 +408,10 @@ def test_a_guest_who_logs_in_at_the_checkout_keeps_the_hold_and_gets_the_order(s
     guest = Buyer(site, name="")
     assert f'name="hold" value="{guest.hold}"' in guest.see(guest.checkout).text
     answer = site.post("/login", {"customer": "cat", "hold": guest.hold}, guest.browser)
-    assert answer.headers["Location"] == guest.checkout
+    assert site.node.ask("GET", f"/reservations/{guest.hold}")["status"] == "released"
+    guest.checkout = answer.headers["Location"]
+    guest.hold = guest.checkout.removeprefix("/holds/")
+    assert site.node.ask("GET", f"/reservations/{guest.hold}")["user_id"] == "cat"
     assert guest.see(f"/events/{guest.event}/holds").json() == {guest.hold: ["S-A-1"]}
     guest.buy()
     signer, now = Webhook((site.folder / "hook-secret").read_text().strip()), datetime.now(UTC)

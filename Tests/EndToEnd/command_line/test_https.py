@@ -121,7 +121,7 @@ def test_webhooks_do_not_start_without_libcurl(tmp_path):
     assert "libcurl4" in done.stdout
 
 
-def test_the_edges_certificate_is_no_authority(cluster):
+def test_the_edges_certificate_is_no_authority(shop):
     """Deno refuses a server's certificate that is one."""
-    text = run("openssl", "x509", "-in", cluster.folder / "edge/certificate.pem", "-text")
+    text = run("openssl", "x509", "-in", shop.folder / "edge/certificate.pem", "-text")
     assert "CA:FALSE" in text and "CA:TRUE" not in text

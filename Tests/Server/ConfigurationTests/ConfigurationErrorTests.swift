@@ -257,7 +257,7 @@ import Testing
             ("{", "line 1, column 2: is malformed"),
             (
                 "{ // \u{201C}a\u{201D}\n \u{201C}shards\u{201D}: 8}",
-                "line 2, column 2: U+201C LEFT DOUBLE QUOTATION MARK"
+                "line 2, column 2: is malformed at byte 14: unexpected character, U+201C LEFT"
             ),
         ])
     func invalidJSONIsRefused(_ text: String, message: String) {

@@ -37,9 +37,10 @@ extension RowSample {
                 "9308924 payment", \.payments, payment(1, order: 1),
                 [
                     "with refused reports": { row in
-                        row.refusedReports = RefusedReport.Cause.allCases.prefix(4).map {
-                            RefusedReport(reference: "r", cause: $0)
-                        }
+                        row.refusedReports = RefusedReport.Cause.allCases.filter { $0 != .showOver }
+                            .prefix(4).map {
+                                RefusedReport(reference: "r", cause: $0)
+                            }
                     }
                 ])
     }()
@@ -71,6 +72,7 @@ extension RowSample {
                 [
                     "ending with the show": { $0.endsWithShow = true },
                     "refused after the show": {
+                        $0.endsWithShow = true
                         $0.refusedReports = [RefusedReport(reference: "r", cause: .showOver)]
                     },
                 ])

@@ -224,7 +224,7 @@ struct LetterTests {
             let refund = way == "refund" ? "" : #","refund":0"#
             try theatre.ask("POST /orders/\(order)/cancel", seat + refund)
         }
-        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        try theatre.handOver(order, person("Bob"))
         let letters = try theatre.mail().filter { $0.mailbox == "Bob" }
         #expect(letters.map(\.subject) == ["Your tickets: Hamlet"])
     }
@@ -236,7 +236,7 @@ struct LetterTests {
         for seat in ["S-A-1", "S-A-2"] {
             try theatre.ask("POST /orders/\(order)/cancel", #""seat_ids":["\#(seat)"],"refund":0"#)
         }
-        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        try theatre.handOver(order, person("Bob"))
         try only("Your tickets: Hamlet", to: "Bob")
     }
 
@@ -244,7 +244,7 @@ struct LetterTests {
         let order = try buy(by: "cash")
         try only("Your tickets: Hamlet")
         try theatre.ask("POST /orders/\(order)/cancel", #""seat_ids":["S-A-1"]"#)
-        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        try theatre.handOver(order, person("Bob"))
         let letters = try theatre.mail()
         let owed = letters.filter { $0.text.contains("We owe you €40") }
         #expect(owed.map(\.mailbox) == ["Ann"] && owed.flatMap(\.secrets).isEmpty)
@@ -256,7 +256,7 @@ struct LetterTests {
         let exchange = #""exchange":{"order_id":"\#(paid)","seat_ids":["S-A-1"]}"#
         let hold = try theatre.hold(1, at: hamlet, "\(person("Ann")),\(exchange)")
         let kept = try theatre.commit(hold, by: "cash")
-        try theatre.ask("PATCH /orders/\(paid)", person("Bob"))
+        try theatre.handOver(paid, person("Bob"))
         _ = try theatre.mail()
         try theatre.ask("POST /orders/\(kept)/cancel")
         try only("Your order is cancelled: Hamlet", "€40 has been refunded")

@@ -120,7 +120,7 @@ struct RandomEvening {
         guard order.string("status") == "confirmed" || isPossible && order.isPayLater else {
             return
         }
-        try theatre.ask("PATCH /orders/\(id)", fields(guest))
+        try theatre.handOver(id, fields(guest))
         if guests[id] != guest { readdressed.insert(id) }
         guests[id] = guest
     }

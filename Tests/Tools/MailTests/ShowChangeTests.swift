@@ -105,7 +105,7 @@ struct ShowChangeTests {
     @Test(arguments: ["de", "fr", "es", "it"])
     func aNewPlaceAndEndAreAnnouncedInTheHoldersLanguage(language: String) throws {
         let holder = #""holder":{"email":"Ann@example.org","language":"\#(language)"}"#
-        try theatre.ask("PATCH /orders/\(order)", holder)
+        try theatre.handOver(order, holder)
         _ = try theatre.mail()
         try changeHall(Self.newAddress)
         try changeShow(#""ends_at":"2026-11-29T23:00:00Z""#)
@@ -174,7 +174,7 @@ struct ShowChangeTests {
     }
 
     @Test func onlyTheNewHolderOfAnOrderHearsOfAChange() throws {
-        try theatre.ask("PATCH /orders/\(order)", person("Bob"))
+        try theatre.handOver(order, person("Bob"))
         try only("Your tickets: Hamlet")
         try changeHall(Self.newAddress)
         #expect(try only(Self.heading, "56 Park").mailbox == "Bob")

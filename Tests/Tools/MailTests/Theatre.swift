@@ -108,10 +108,17 @@ final class Theatre {
             .string("order_id")
     }
 
+    /// Gives the order to somebody else, with its link and its codes.
+    func handOver(_ id: String, _ person: String) throws {
+        let keeping = person.contains("user_id") ? #","keep_tickets":true"# : ""
+        try ask("PATCH /orders/\(id)", person + keeping)
+    }
+
     /// A till's report about a pay-later order.
     func report(_ status: String, of id: String) throws {
         let payment = try order(id)["payment"]?.string("payment_id") ?? ""
-        try ask("POST /payments/\(payment)", #""status":"\#(status)","reference":"R""#)
+        let amount = #""expected_amount":\#(try order(id).money("amount"))"#
+        try ask("POST /payments/\(payment)", #""status":"\#(status)","reference":"R",\#(amount)"#)
     }
 
     /// The bank's decision about all of a card payment.

@@ -367,7 +367,8 @@ struct OrderComparisonTests {
         let changes = ["ann", "zoe"].map { Self.order(1, $0, ["A-1", "A-2"]) }
         #expect(
             try advice([], changes: changes, in: try shell()) == [
-                #"give ord_1 to zoe again; run: holdfast order change ord_1 '{"user_id":"zoe"}'"#
+                #"give ord_1 to zoe again; run: holdfast order change ord_1 "#
+                    + #"'{"user_id":"zoe","keep_tickets":true}'"#
             ])
     }
 

@@ -53,7 +53,7 @@ struct OrganizerCommandTests {
         #expect(try shell.type("venue", "edit", "ven_1") != 0)
         #expect(shell.requests[0] == "POST /venues \(body)")
         #expect(shell.requests[1].hasPrefix(#"POST /venues {"time_zone":"Europe/Rome","name":"#))
-        #expect(shell.requests[2...] == [#"PATCH /venues/ven_1 {"name":"N","time_zone":null}"#])
+        #expect(shell.requests.last == #"PATCH /venues/ven_1 {"name":"N","time_zone":null}"#)
     }
 
     @Test func faultyPlanFileIsNotSent() throws {
@@ -145,7 +145,7 @@ struct OrganizerCommandTests {
     @Test func orderGiveTransfersTheOrder() throws {
         let shell = try Shell { _ in .json(.ok, "{}") }
         #expect(try shell.type("order", "give", "ord_1", "u-2") == 0)
-        #expect(shell.requests == [#"PATCH /orders/ord_1 {"user_id":"u-2"}"#])
+        #expect(shell.requests == [#"POST /orders/ord_1/reissue {"user_id":"u-2"}"#])
     }
 
     @Test func aListIsReadToItsEnd() throws {

@@ -53,11 +53,14 @@ public struct Event: Decodable, Hashable, Sendable {
     public let venueAddress: String?
     /// The number of the cluster that has this object. It is 0 unless several share an address.
     public let group: Int?
-    /// Up to 32 names for prices. No two have the same price or the same name.
+    /// Up to 32 named sets of seats. No two have the same id or the same name.
     public let priceCategories: [PriceCategory]?
     /// How far the venue's clocks were to be ahead of UTC when `starts_at` was set. Show the start
     /// with it, because a zone's rules can change. Absent if that isn't known.
     public let utcOffsetSeconds: Int64?
+    /// The venues that the event had before it gained seats, oldest first. Absent if there are
+    /// none.
+    public let formerVenueIDs: [String]?
 
     /// A kind of ticket that can be chosen for a seat, such as a child's.
     public struct TicketType: Decodable, Hashable, Sendable {
@@ -78,14 +81,20 @@ public struct Event: Decodable, Hashable, Sendable {
         }
     }
 
-    /// A name for the seats that have a price. It changes no price.
+    /// A named set of an event's seats. A change of prices moves no seat out of it.
     public struct PriceCategory: Decodable, Hashable, Sendable {
+        /// The category's id in holds, orders and picks. By default, it is the name.
+        public let id: String?
         /// The name that buyers see, such as `Premium`.
         public let name: String
-        /// The seats' price with the default ticket type, in minor units.
+        /// The lowest price of its seats with the default ticket type, in minor units. It sets no
+        /// price, and a request may leave it out beside `seats`.
         public let price: Int64
         /// The seats' color on the map, such as `#7a0a8c`.
         public let color: String?
+        /// Its sections, rows, runs and seats, as keys of `prices`. The most specific key of all
+        /// categories wins. Without this field, the category takes the seats that have its `price`.
+        public let seats: [String]?
     }
 
     private enum CodingKeys: String, CodingKey {
@@ -106,6 +115,7 @@ public struct Event: Decodable, Hashable, Sendable {
         case venueAddress = "venue_address"
         case priceCategories = "price_categories"
         case utcOffsetSeconds = "utc_offset_seconds"
+        case formerVenueIDs = "former_venue_ids"
     }
 }
 

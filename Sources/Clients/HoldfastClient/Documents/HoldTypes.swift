@@ -29,9 +29,12 @@ public struct PricedSeat: Decodable, Hashable, Sendable {
     public let ticketType: String?
     /// How much of the price has gone back without a cancellation. Absent if none has.
     public let refunded: Int64?
+    /// The id of the category that the seat had when its hold was made, or nil. Absent if the event
+    /// has never had categories.
+    public let category: String?
 
     private enum CodingKeys: String, CodingKey {
-        case amount, refunded
+        case amount, refunded, category
         case id = "seat_id"
         case ticketType = "ticket_type"
     }

@@ -51,6 +51,10 @@ package struct EventStream: Sendable {
         {
             for change in changes where change.to > known.revision { piece += change.piece }
         } else {
+            // The client may have missed that the event has gained seats.
+            if known != nil, !bodies.view.event.content.formerVenues.isEmpty {
+                piece += Self.piece(of: bodies.view.event)
+            }
             piece += snapshot()
         }
         return piece + featureMessages()
@@ -73,6 +77,12 @@ package struct EventStream: Sendable {
         guard before.event.content.createdAt == view.event.content.createdAt else {
             self = EventStream(view)
             return snapshot() + featureMessages()
+        }
+        // The event has gained seats, so the kept changes are of no use.
+        guard before.event.content.layout.hash == view.event.content.layout.hash else {
+            guard view.event.revision > before.event.revision else { return nil }
+            self = EventStream(view)
+            return Self.piece(of: view.event) + snapshot() + featureMessages()
         }
         var piece = view.event.revision > before.event.revision ? changes(to: view) : []
         // A change of the venue's time zone or address gives the event no new revision, so the line

@@ -47,7 +47,7 @@ private struct DraftPrices: RequestBody {
     private var currency = ""
     private var prices: [SectionPrice]?
     private var ticketTypes: TicketTypeList?
-    private var categories: [PriceCategory]?
+    private var categories: [SeatCategory]?
     private var seatList: String?
 
     init() {}
@@ -125,7 +125,7 @@ extension NamedSchema {
     fileprivate static let plannedPrices = ResponseBody<PriceDraft>("PlannedPrices") {
         draft, fields in
         fields.always("prices", Prices(list: draft?.prices))
-        fields.list("price_categories", draft?.categories, .shownCategory)
+        fields.list("price_categories", draft?.pricedCategories, .shownCategory)
         fields.always("notes", draft?.notes)
         fields.always("warnings", draft?.warnings)
     }

@@ -125,6 +125,17 @@ extension EventShard {
         with(\.wishes) { $0.adjustWishes(ofEvent: index, from: before, at: now, &$1) }
     }
 
+    /// Whether seats can't be added now, because a draw is about to give out the present ones.
+    func forbidsGrowth(ofEvent index: EventIndex) -> Bool {
+        features.wishes.isBallotPending(atEvent: index)
+    }
+
+    /// The event has gained this many seats.
+    mutating func didAddSeats(_ count: Int, toEvent index: EventIndex) {
+        with(\.doors) { doors, _ in doors.addSeats(count, toEvent: index) }
+        Certificates.recordGrowth(by: count, ofEvent: index, &self)
+    }
+
     /// The kernel has made a change that the organizer had scheduled.
     mutating func didApplyScheduled(_ change: AmendEvent, at now: WallTime) {
         with(\.eventLogs) {
@@ -290,6 +301,9 @@ extension EventShard {
     func end(ofGrowing hold: HoldRow, at now: WallTime) -> WallTime? {
         features.wishes.end(ofGrowing: hold, at: now, self)
     }
+
+    /// Whether the hold was made for a wish.
+    func isOffer(_ hold: HoldRow) -> Bool { features.wishes.wish(offered: hold) != nil }
 
     /// The seat has become free for the public.
     @inline(__always) mutating func didFree(_ seat: SeatIndex, ofEvent index: EventIndex) {

@@ -123,9 +123,13 @@ extension EventShard {
         let terms = holdTerms[forRules: hold.number]
         let stored = terms?.fares ?? []
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
-        // Fares are only stored if the request names some, if the hold already has some, or if
-        // added seats need a ticket type.
-        guard !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
+        // Fares are only stored if the request names some, if the hold already has some, if added
+        // seats need a ticket type, or if a seat had no price yet when the hold was made.
+        guard
+            !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
+                || seats.contains(where: {
+                    content.firstHold(toKnow: $0, after: hold.number) != nil
+                })
         else { return nil }
         // Seats that the hold was created with, or that a seller has priced, keep their fares if
         // they are released and added again.

@@ -18,9 +18,10 @@ extension Outcome {
                 * (order.payments.count + order.formerPayments.count + order.openRefunds.count)
         case .refused(.seatsUnavailable(let conflicts, _)): 16 * conflicts.count
         case .refundsDue(let refunds): 32 * refunds.count
+        case .blocked(_, _, let orders): 32 * (orders?.count ?? 0)
         case .venue, .event, .feature(.allotments), .feature(.drawing), .feature(.shop):
             Self.documentBytes
-        case .done, .blocked, .released, .payment, .paidOut, .payout, .feature, .refused: 0
+        case .done, .released, .payment, .paidOut, .payout, .feature, .refused: 0
         }
     }
 }

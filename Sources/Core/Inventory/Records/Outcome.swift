@@ -12,7 +12,8 @@ package indirect enum Outcome: Sendable {
     case refundsDue([RefundID])
     case venue(VenueView, Replay)
     case event(EventView, Replay)
-    case blocked(event: EventID, revision: Revision)
+    /// `orders` has the orders of the seats that are taken, if the command includes such seats.
+    case blocked(event: EventID, revision: Revision, orders: [OrderID]? = nil)
     case hold(HoldView, Replay)
     /// The hold was released, now or before.
     case released
@@ -86,7 +87,7 @@ package enum Refusal: Error, Hashable, Sendable {
 }
 
 /// An error in an event's prices. A text is a key, or names what has no price.
-package enum PriceError: Hashable, Sendable {
+package enum PriceError: Error, Hashable, Sendable {
     /// The section has no price of its own, there is none for `*`, and not all of its rows have
     /// one.
     case missing(section: String)

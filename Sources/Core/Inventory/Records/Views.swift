@@ -337,6 +337,8 @@ package struct HoldTermsView: Hashable, Sendable {
     /// For a reissue, the number of the order that was paid for.
     var firstIssue: UInt64?
     package var isReissue: Bool { firstIssue != nil }
+    /// See `HoldTermsRow.firstHold`.
+    package var firstHold: UInt64?
     /// Each seat's price and ticket type. Empty if the seats have the prices that the event had
     /// when the hold was created.
     package var fares: [Fare] = []

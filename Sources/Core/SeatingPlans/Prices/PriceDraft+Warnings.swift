@@ -28,7 +28,7 @@ extension PriceDraft {
         }
         let used = Set(amounts)
         return warnings
-            + categories.filter { !used.contains($0.price) }.map {
+            + categories.filter { $0.seats == nil && !used.contains($0.price ?? -1) }.map {
                 "no seat has the price of the category \($0.name)"
             }
     }

@@ -6,13 +6,38 @@ import Primitives
 package struct PriceDraft {
     package var prices: [SectionPrice] = []
     package var ticketTypes: [TicketType] = []
-    package var categories: [PriceCategory] = []
+    package var categories: [SeatCategory] = []
     /// How the seat list was read.
     package private(set) var notes: [String] = []
     private(set) var warningsOfList: [String] = []
     let layout: Layout
 
     package init(venue: SeatingPlan) { layout = venue.layout }
+
+    /// The categories, each with the lowest price of its seats, as an event would show them.
+    package var pricedCategories: [SeatCategory] {
+        let lists = [
+            categories.keys(among: categories.map(\.id)), ticketTypes.first?.prices ?? [], prices,
+        ]
+        let maps = lists.compactMap { try? PriceMap($0, in: layout) }
+        guard maps.count == lists.count, !lists[0].isEmpty else { return categories }
+        var lowest: [Int64: Int64] = [:]
+        for seat in 0..<layout.seatCount {
+            guard let position = maps[0].amount(of: seat),
+                let price = maps[1].amount(of: seat) ?? maps[2].amount(of: seat)
+            else { continue }
+            lowest[position] = min(price, lowest[position] ?? .max)
+        }
+        var priced = categories
+        for (position, price) in lowest { priced[Int(position)].price = price }
+        return priced
+    }
+
+    /// The names of the seats that a key of a price list names. Nil if it names none.
+    package func seats(named key: String) -> [String]? {
+        let spelled = [SectionPrice(section: key, amount: 0)].spelled(as: layout)[0].section
+        return layout.scope(ofPriced: spelled)?.seats.joined().map(layout.seatName(at:))
+    }
 
     /// Replaces the prices of the seats that the list names, and merges all prices.
     /// - Parameter extra: prices that win over the list's. `*` is for the seats that it lacks.
@@ -50,9 +75,16 @@ package struct PriceDraft {
             let seats = layout.seatName(at: first).and(others: free.count - 1)
             warningsOfList.append("anybody could book \(seats) for nothing")
         }
-        prices = try PriceMerger(amounts: amounts, layout: layout).merged()
+        do throws(PriceError) {
+            prices = try PriceMerger(PriceSteps(amounts: amounts), in: layout).merged()
+        } catch {
+            guard case .missingSeat(let seat) = error else {
+                throw PlanErrors("these seats can't have their own prices")
+            }
+            throw PlanErrors("can't have its own price", value: seat)
+        }
         notes = notes.map(\.lineForTerminal)
-        if !list.categories.isEmpty { take(list.categories, keeping: Set(amounts)) }
+        if !list.categoryNames.isEmpty { try takeCategories(of: list) }
     }
 
     /// Each price with its number of seats, the highest first.
@@ -68,16 +100,30 @@ package struct PriceDraft {
             + lines.suffix(pricesMax / 2)
     }
 
-    /// A category that is named again keeps its colour. Any other stays if seats have its price.
-    private mutating func take(_ new: [PriceCategory], keeping amounts: Set<Int64>) {
-        let colored = new.map { category in
-            let former = categories.first { $0.name.lowercased() == category.name.lowercased() }
-            return PriceCategory(name: category.name, price: category.price, color: former?.color)
+    /// Gives the listed seats the list's categories. The other seats keep theirs, and a category
+    /// that is named again keeps its id and its colour.
+    private mutating func takeCategories(of list: SeatList) throws(PlanErrors) {
+        var all = categories
+        let former = try PriceMap(all.keys(among: all.map(\.id)), in: layout)
+        let positions = list.categoryNames.map { name in
+            let known = all.firstIndex { $0.name.lowercased() == name.lowercased() }
+            if let known { all[known].name = name; return Int64(known) }
+            let isTaken = all.contains { $0.id == name }
+            all.append(SeatCategory(id: isTaken ? "\(name) \(all.count + 1)" : nil, name: name))
+            return Int64(all.count - 1)
         }
-        let others = categories.filter {
-            amounts.contains($0.price) && !new.contains(where: $0.clashes)
+        let numbers = list.amounts.indices.map { seat in
+            list.amounts[seat] == nil
+                ? former.amount(of: seat) : list.categories[seat].map { positions[Int($0)] }
         }
-        categories = Array((colored + others).prefix(PriceCategory.countMax))
+        for index in all.indices { (all[index].seats, all[index].price) = ([], nil) }
+        for key in PriceMerger(PriceSteps(amounts: numbers), in: layout).keys(namingRest: false) {
+            all[Int(key.amount)].seats?.append(key.section)
+        }
+        categories = all.filter { $0.seats != [] }
+        guard categories.count <= SeatCategory.countMax else {
+            throw PlanErrors("the event would have more than \(SeatCategory.countMax) categories")
+        }
     }
 }
 

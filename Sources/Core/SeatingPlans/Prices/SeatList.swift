@@ -9,22 +9,24 @@ struct SeatList {
 
     /// Each seat's price, in the layout's order. Nil if the table lacks the seat.
     private(set) var amounts: [Int64?]
-    private(set) var categories: [PriceCategory] = []
+    /// The names of its categories, in the order of the table, and each seat's position in them.
+    private(set) var categoryNames: [String] = []
+    private(set) var categories: [Int64?]
     private(set) var notes: [String] = []
     private(set) var warnings: [String] = []
     private let layout: Layout
     /// The prices of whole sections, for the seats that no other line names.
-    private var sectionAmounts: [Range<Int>: Int64] = [:]
+    private var sections: [Range<Int>: (amount: Int64, category: Int64?)] = [:]
     private var errors: [PlanError] = []
-    /// Each pair of a name and a price once, in the order of the table.
-    private var named: [PriceCategory] = []
-    private var seenNames: Set<PriceCategory> = []
+    /// By the name in lower case.
+    private var categoryNumbers: [String: Int64] = [:]
 
     /// - Parameter columns: texts such as `Level=section`, which may have the roles of
     ///   `PriceColumns` too.
     init(_ bytes: [UInt8], columns: [String], currency: String, layout: Layout) throws(PlanErrors) {
         self.layout = layout
         amounts = Array(repeating: nil, count: layout.seatCount)
+        categories = amounts
         let (overrides, chosen) = try Self.parse(columns)
         let text = try FileText(bytes)
         guard !text.isBlank else { throw PlanErrors("the file is empty") }
@@ -54,14 +56,16 @@ struct SeatList {
             warnings = table.lines.lazy.compactMap(countWarning).prefix(1).map(\.self)
         }
         guard errors.isEmpty else { throw PlanErrors(errors) }
-        for (seats, amount) in sectionAmounts {
-            for seat in seats where amounts[seat] == nil { amounts[seat] = amount }
+        for (seats, section) in sections {
+            for seat in seats where amounts[seat] == nil {
+                (amounts[seat], categories[seat]) = section
+            }
         }
         guard amounts.contains(where: { $0 != nil }) else {
             throw PlanErrors("the table has no prices")
         }
         notes = [columns.explanation]
-        name(by: named)
+        checkCategoryNames()
     }
 
     private static func parse(_ texts: [String]) throws(PlanErrors)
@@ -88,8 +92,11 @@ struct SeatList {
         do throws(TableLine.LineError) {
             let (seats, isWholeSection) = try area()
             let amount = try columns.amount(in: line)
+            let category = number(ofCategory: columns.category.map { line[at: $0] } ?? "")
             if isWholeSection {
-                guard sectionAmounts.updateValue(amount, forKey: seats[0]) ?? amount == amount
+                guard
+                    sections.updateValue((amount, category), forKey: seats[0])?.amount ?? amount
+                        == amount
                 else {
                     throw line.makeError(.section, "already has another price above")
                 }
@@ -99,13 +106,8 @@ struct SeatList {
                     throw line.makeError(
                         .seat, "the seat \(layout.seatName(at: seat)) already has a price above")
                 }
-                amounts[seat] = amount
+                (amounts[seat], categories[seat]) = (amount, category)
             }
-            let name = columns.category.map { line[at: $0] } ?? ""
-            guard !name.isEmpty, !name.isMissingValue,
-                seenNames.insert(PriceCategory(name: name.lowercased(), price: amount)).inserted
-            else { return }
-            named.append(PriceCategory(name: name, price: amount))
         } catch {
             errors.append(
                 PlanError(location: error.location, value: error.value, message: error.message))
@@ -123,23 +125,24 @@ struct SeatList {
             + "seats, write 1-\(count)"
     }
 
-    private mutating func name(by named: [PriceCategory]) {
-        let byName = Dictionary(grouping: named) { $0.name.lowercased() }
-        let byPrice = Dictionary(grouping: named, by: \.price)
+    private mutating func number(ofCategory name: String) -> Int64? {
+        guard !name.isEmpty, !name.isMissingValue else { return nil }
+        if let known = categoryNumbers[name.lowercased()] { return known }
+        categoryNumbers[name.lowercased()] = Int64(categoryNames.count)
+        categoryNames.append(name)
+        return Int64(categoryNames.count - 1)
+    }
+
+    private mutating func checkCategoryNames() {
         let reason =
-            if let varied = named.first(where: { byName[$0.name.lowercased()]?.count != 1 }) {
-                "the category \(varied.name.excerpt) has several prices"
-            } else if named.count > PriceCategory.countMax {
-                "there are more than \(PriceCategory.countMax) categories"
-            } else {
-                named.lazy.compactMap { PlanLimits.invalidReason(in: $0.name) }.first
-                    .map { "a category \($0)" }
+            categoryNames.count > SeatCategory.countMax
+            ? "there are more than \(SeatCategory.countMax) categories"
+            : categoryNames.lazy.compactMap(PlanLimits.invalidReason).first.map {
+                "a category \($0)"
             }
-        if let reason { return notes.append("the prices get no names, because \(reason)") }
-        categories = named.filter { byPrice[$0.price]?.count == 1 }
-        guard categories.count < named.count else { return }
-        let shared = named.filter { !categories.contains($0) }.map(\.name).joined(separator: ", ")
-        notes.append("these categories are left out, because they share a price: \(shared)")
+        guard let reason else { return }
+        notes.append("the seats get no categories, because \(reason)")
+        categoryNames = []
     }
 }
 

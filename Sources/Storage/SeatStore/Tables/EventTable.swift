@@ -131,10 +131,12 @@ enum EventTable: OriginalTableGroup {
         try transaction.run(
             """
             UPDATE events SET name = ?, starts_at_ms = ?, on_sale_at_ms = ?, hold_ttl_min_s = ?,
-                hold_ttl_default_s = ?, hold_ttl_max_s = ?, max_seats_per_user = ?
+                hold_ttl_default_s = ?, hold_ttl_max_s = ?, max_seats_per_user = ?, venue_id = ?,
+                seat_count = ?
             WHERE event_no = ?
             """, content.name, content.startsAt, content.onSaleAt, ttl.minSeconds,
-            ttl.defaultSeconds, ttl.maxSeconds, content.maxSeatsPerUser, row.number)
+            ttl.defaultSeconds, ttl.maxSeconds, content.maxSeatsPerUser, content.venue,
+            row.seatCount, row.number)
         try transaction.delete(from: prices, row.number)
         try insertPrices(of: row, transaction)
     }

@@ -31,20 +31,23 @@ enum PriceHistoryTable: TableGroup {
     }
 
     static func saveEvent(_ row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
-        guard let lists = row.terms?.priceHistory.versions else { return }
-        if lists.isEmpty, row.archivedAt != nil {
-            try transaction.delete(from: history, row.number)
+        guard let history = row.terms?.priceHistory else { return }
+        let lists = history.versions
+        if !history.hasPrices, row.archivedAt != nil {
+            try transaction.run(
+                "DELETE FROM price_history WHERE event_no = ? AND ticket_type != ?", row.number,
+                PriceHistory.ofCategories)
         }
         for (list, versions) in lists.sorted(by: { $0.key < $1.key }) {
             try save(versions, of: list, event: row.number, transaction)
         }
         // Ticket types keep only the versions of their latest changes.
-        let types = lists.filter { $0.key != PriceHistory.ofEvent }
+        let types = lists.filter { $0.key > PriceHistory.ofCategories }
         guard let oldest = types.compactMap(\.value.first?.lastHold).min() else { return }
         try transaction.run(
             """
-            DELETE FROM price_history WHERE event_no = ? AND ticket_type > '' AND last_hold_no < ?
-            """, row.number, oldest)
+            DELETE FROM price_history WHERE event_no = ? AND ticket_type > ? AND last_hold_no < ?
+            """, row.number, PriceHistory.ofCategories, oldest)
     }
 
     /// Writes the list's new versions, and its newest stored one, which is the only one that can

@@ -53,7 +53,8 @@ struct EventEdit {
 
     static func set(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments, EventTimes(arguments))
-        let fields = try edit.fields()
+        let venue = arguments.value("--venue").map { JSONValue.Member("venue_id", .string($0)) }
+        let fields = try edit.fields() + [venue].compactMap(\.self)
         let client = try OrganizerClient(arguments)
         let eventPath = path("/events", arguments.positionals[0])
         let warnings = try DateWarnings(arguments, client, edit.times).ofChange(

@@ -44,14 +44,18 @@ struct EventPrices {
     /// - Parameter event: the event as it is now. A new one has only its venue and its currency.
     func change(of event: JSONValue, _ client: OrganizerClient) throws -> Change {
         guard let file else {
-            let prices = try typedPrices(event.currency, changing: event.prices)
             // The command must work even if the venue can't be read for the warnings.
             var draft = try? draft(of: event, client)
+            let ofCategories = try categoryPrices(of: event, draft)
+            let prices = try typedPrices(event.currency, changing: event.prices, but: ofCategories)
             draft?.prices = prices
-            return Change(fields: [prices.field], warnings: draft?.warnings ?? [])
+            return Change(
+                fields: [prices.field("prices")] + ofCategories.asCategoryPrices,
+                warnings: draft?.warnings ?? [])
         }
-        let extra = try typedPrices(event.currency, changing: [])
         var draft = try draft(of: event, client)
+        let ofCategories = try categoryPrices(of: event, draft)
+        let extra = try typedPrices(event.currency, changing: [], but: ofCategories)
         do {
             try draft.read(
                 seatList: file.bytes, currency: event.currency.code,
@@ -61,12 +65,13 @@ struct EventPrices {
         }
         for note in draft.notes { writeToStandardError("note: \(note)\n") }
         let names = draft.categories == event.priceCategories ? [] : [draft.categories.field]
-        return Change(fields: [draft.prices.field] + names, warnings: draft.warnings)
+        return Change(
+            fields: [draft.prices.field("prices")] + names + ofCategories.asCategoryPrices,
+            warnings: draft.warnings)
     }
 
     private func draft(of event: JSONValue, _ client: OrganizerClient) throws -> PriceDraft {
-        let venue = try client.read(path("/venues", event["venue_id"]?.text ?? ""))
-        var draft = PriceDraft(venue: try PlanFile(venue.bytes) { _ in nil }.plan)
+        var draft = try client.draft(atVenue: arguments.value("--venue") ?? event["venue_id"]?.text)
         draft.prices = event.prices
         draft.categories = event.priceCategories
         draft.ticketTypes = event.list("ticket_types").map {
@@ -75,12 +80,22 @@ struct EventPrices {
         return draft
     }
 
+    /// The `--price` options that name a category, and no section, row or seat.
+    private func categoryPrices(of event: JSONValue, _ draft: PriceDraft?) throws -> [SectionPrice]
+    {
+        let ids = event.priceCategories.map(\.id)
+        return try texts.filter {
+            ids.contains($0.section) && draft?.seats(named: $0.section) == nil
+        }
+        .map { SectionPrice(section: $0, amount: try event.currency.minorUnits(of: $1)) }
+    }
+
     /// The old prices with the `--price` options applied.
     private func typedPrices(
-        _ currency: Currency, changing old: [SectionPrice]
+        _ currency: Currency, changing old: [SectionPrice], but others: [SectionPrice]
     ) throws(CommandError) -> [SectionPrice] {
         var prices = old
-        for (section, amount) in texts {
+        for (section, amount) in texts where !others.contains(where: { $0.section == section }) {
             let index = prices.firstIndex { $0.section == section }
             if amount == "none" {
                 guard let index else { throw CommandError("\(section) has no price to remove") }
@@ -115,27 +130,41 @@ extension JSONValue {
         }
     }
 
-    var priceCategories: [PriceCategory] {
+    var priceCategories: [SeatCategory] {
         list("price_categories").map {
-            PriceCategory(
-                name: $0["name"]?.text ?? "", price: $0["price"]?.integer ?? 0,
-                color: $0["color"]?.text)
+            SeatCategory(
+                id: $0["id"]?.text, name: $0["name"]?.text ?? "", color: $0["color"]?.text,
+                seats: $0["seats"] == nil ? nil : $0.list("seats").compactMap(\.text),
+                price: $0["price"]?.integer)
         }
     }
 }
 
-extension [SectionPrice] {
-    fileprivate var field: JSONValue.Member {
-        .init("prices", .object(map { .init($0.section, .integer($0.amount)) }))
+extension OrganizerClient {
+    /// A draft without prices, which knows the venue's seats.
+    func draft(atVenue id: String?) throws -> PriceDraft {
+        PriceDraft(venue: try PlanFile(try read(path("/venues", id ?? "")).bytes) { _ in nil }.plan)
     }
 }
 
-extension [PriceCategory] {
+extension [SectionPrice] {
+    fileprivate func field(_ name: String) -> JSONValue.Member {
+        .init(name, .object(map { .init($0.section, .integer($0.amount)) }))
+    }
+
+    fileprivate var asCategoryPrices: [JSONValue.Member] {
+        isEmpty ? [] : [field("category_prices")]
+    }
+}
+
+extension [SeatCategory] {
     fileprivate var field: JSONValue.Member {
         let objects = map { category in
-            JSONValue.object(
-                [.init("name", .string(category.name)), .init("price", .integer(category.price))]
-                    + (category.color.map { [.init("color", .string($0))] } ?? []))
+            JSONValue.object([
+                .init("id", .string(category.id)), .init("name", .string(category.name)),
+                .init("color", category.color.map(JSONValue.string) ?? .null),
+                .init("seats", .array((category.seats ?? []).map(JSONValue.string))),
+            ])
         }
         return .init("price_categories", .array(objects))
     }

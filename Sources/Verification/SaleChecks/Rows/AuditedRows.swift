@@ -135,3 +135,26 @@ extension SeatCounts {
         }
     }
 }
+
+extension HoldRow {
+    /// Checks that the hold lasts as long as its event allows.
+    /// - Parameter offerLength: its initial duration, if it is an offer.
+    func deadlineFlaws(within ttl: HoldTTL, asOfferOf offerLength: Milliseconds?) -> [Violation] {
+        let seconds = requestedTTLSeconds ?? ttl.defaultSeconds
+        guard ttl.minSeconds <= seconds, seconds <= ttl.maxSeconds else {
+            return [Violation(.termsOfSale, "\(self) lasts \(seconds) s")]
+        }
+        // The original deadline, and the latest one that the hold's single extension may reach.
+        let first = createdAt + (offerLength ?? .seconds(Int64(seconds)))
+        let last = max(first, createdAt + .seconds(Int64(ttl.maxSeconds)))
+        let isInTime =
+            extensions == 0
+            ? expiresAt == first : extensions == 1 && first <= expiresAt && expiresAt <= last
+        // An offer may end earlier once its buyer has changed the seats.
+        let isChangedOffer = offerLength != nil && requestedSeats != firstSeats
+        if isInTime || isChangedOffer && expiresAt <= last { return [] }
+        return [
+            Violation(.termsOfSale, "\(self) ends at \(expiresAt) after \(extensions) extensions")
+        ]
+    }
+}

@@ -33,8 +33,8 @@ struct EntryFacts {
     var roomsSwitchedOff: Set<EventID> = []
     /// The limits on active buyers that commands set. A later command may replace one again.
     var activeLimits: [EventID: [UInt32]] = [:]
-    /// Whether a command blocks or unblocks seats.
-    var blocksSeats = false
+    /// The commands that block or unblock seats.
+    var blocks: [SetBlocked] = []
     /// The ages at which commands archive events.
     var archiveAges: [EventID: Milliseconds] = [:]
     /// Events for which a command says when their sale ends.
@@ -51,6 +51,16 @@ struct EntryFacts {
     /// Whether the hold is an offer to a waiting buyer: it is new, although no command asked for
     /// it.
     func isOffer(_ hold: HoldChange) -> Bool { hold.former == nil && !asked.contains(hold.row.id) }
+
+    /// Whether the hold replaces another, or is an organizer's exchange for at most as many seats
+    /// during a pause.
+    func takesNoFurtherSeat(_ hold: HoldRow, _ status: EventStatus?) -> Bool {
+        guard let options = options[hold.id] else { return false }
+        let givenBack = options.exchange?.seats.count ?? options.move?.seats.count ?? 0
+        return options.replaced != nil
+            || options.isByOrganizer == true && status == .paused
+                && hold.firstSeats.count <= givenBack
+    }
 
     var hasPaymentReports: Bool { !observed.isEmpty || !settled.isEmpty }
 
@@ -79,7 +89,7 @@ extension EntryFacts {
                 if let max = change.activeMax {
                     activeLimits[change.event, default: []].append(max)
                 }
-            case .shard(_, .setBlocked): blocksSeats = true
+            case .shard(_, .setBlocked(let block)): blocks.append(block)
             case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
                 cancelled.insert(change.event)
             case .shard(_, .amendEvent(let change))

@@ -24,7 +24,7 @@ struct PriceAudit {
         for row in changes.holdPrices { sellersPrices[row.holdNumber] = row }
         var violations: [Violation] = []
         for row in changes.events {
-            layouts[row.number] = layouts[row.number] ?? facts.layout(row.content.venue)
+            layouts[row.number] = facts.layout(row.content.venue) ?? layouts[row.number]
             if row.archivedAt == nil { liveEvents[row.number] = row }
             guard row.archivedAt != nil, let live = liveEvents[row.number] else { continue }
             for order in orders.values.sorted(by: { $0.number < $1.number })

@@ -6,6 +6,7 @@ package import Primitives
 package struct SaleAudit {
     private var shards: [ShardAudit]
     private var priceRises: [ShardID: PriceRiseAudit] = [:]
+    private var halls: [ShardID: HallAudit] = [:]
     private var exchanges = ExchangeAudit()
     /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
@@ -34,12 +35,15 @@ package struct SaleAudit {
     ) -> [Violation] {
         let facts = EntryFacts(commands, inventory)
         var violations = exchanges.take(deltas, facts)
+        for block in facts.blocks { halls[block.event.shard, default: HallAudit()].record(block) }
         for delta in deltas {
             guard let slot = inventory.shards.firstIndex(of: delta.shard), slot < shards.count
             else { continue }
             violations += shards[slot].take(delta, facts)
             violations += priceRises[delta.shard, default: PriceRiseAudit()]
                 .take(delta.changes, facts)
+            violations += halls[delta.shard, default: HallAudit()].take(
+                delta.changes, facts, inventory)
             for refund in delta.changes.refunds
             where facts.hasOnlyPaidGoodwill == true && !refunds.contains(refund.id)
                 && refund.reason == RefundReason.goodwill.rawValue && refund.status == .due
@@ -67,6 +71,7 @@ package struct SaleAudit {
                         "event \(event.number): \(counts), by its rows \(counted)"))
             }
         }
+        for block in facts.blocks { halls[block.event.shard]?.confirm(block, inventory) }
         violations += checkPayments(facts, deltas, inventory)
         return reportsKnownFaults ? violations : violations.filter { !$0.isKnown }
     }

@@ -35,6 +35,8 @@ package struct ShardAudit {
     private var amountsTaken: [PaymentID: Int64] = [:]
     /// The initial durations of offers, which are holds that waiting buyers get unasked.
     private var offerLengths: [UInt64: Milliseconds] = [:]
+    /// The holds that have replaced others. `HallAudit` compares the two.
+    private var replacements: Set<UInt64> = []
     private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
     private var feed = FeedAudit()
@@ -64,18 +66,22 @@ package struct ShardAudit {
         }
         recordEventChanges(changes, at: delta.clock, facts.level)
         checkRevisions(changes)
-        for row in changes.events where row.number > lastEvent {
-            lastEvent = row.number
-            seats[row.number] = Array(repeating: .initial, count: Int(row.seatCount))
-            seatCounts[row.number] =
-                SeatCounts(available: Int(row.seatCount), held: 0, booked: 0, blocked: 0)
+        for row in changes.events where row.number > lastEvent || seats[row.number] != nil {
+            lastEvent = max(lastEvent, row.number)
+            let added = Int(row.seatCount) - seats[row.number, default: []].count
+            seats[row.number, default: []] += repeatElement(.initial, count: added)
+            seatCounts[row.number] = counts(ofEvent: row.number)
+            seatCounts[row.number]?.available += added
+        }
+        for row in changes.holds where facts.options[row.id]?.replaced != nil {
+            replacements.insert(row.number)
         }
         for report in facts.observed
         where report.status == .succeeded && amountsTaken[report.payment] == nil {
             amountsTaken[report.payment] = report.amount
         }
         violations += prices.take(changes, facts, terms, orders)
-        if !facts.blocksSeats {
+        if facts.blocks.isEmpty {
             let seats = terms.allotments.unreleased(changes, at: delta.clock)
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
         }
@@ -149,9 +155,12 @@ package struct ShardAudit {
             "\(change) after \(found)")
         let isAllotted = terms.isReserved(change)
         // In an exchange, a booked seat may pass straight from the old order to the new one.
+        // So may a held seat to a hold that replaces its own.
         let passesToNewOrder =
             (before.state, after.state) == (.booked, .booked)
             && terms.isKept(change.seat, byHold: after.holdNumber)
+            || (before.state, after.state) == (.held, .held)
+                && replacements.contains(after.holdNumber)
         // A seat joins a pay-later order as it would join any other hold.
         let joinsPayLaterOrder =
             after.state == .paymentPending && before.holdNumber == 0
@@ -274,25 +283,12 @@ package struct ShardAudit {
     private mutating func checkTerms(of row: HoldRow) {
         guard let event = events[row.eventNumber]?.content else { return }
         violations += prices.flaws(of: row, at: events[row.eventNumber], terms, orders)
-        if terms.holds[row.number]?.isReissue == true { return }
+        if terms.holds[row.number]?.isReissue == true || replacements.contains(row.number) {
+            return
+        }
         // The organizer may have changed the times since then.
         if let change = changedEvents[row.eventNumber], row.createdAt <= change.at { return }
-        let seconds = row.requestedTTLSeconds ?? event.ttl.defaultSeconds
-        expect(
-            event.ttl.minSeconds <= seconds && seconds <= event.ttl.maxSeconds, .termsOfSale,
-            "\(row) lasts \(seconds) s")
-        // The original deadline, and the latest one that the hold's single extension may reach.
-        let first = row.createdAt + (offerLengths[row.number] ?? .seconds(Int64(seconds)))
-        let last = max(first, row.createdAt + .seconds(Int64(event.ttl.maxSeconds)))
-        let isInTime =
-            row.extensions == 0
-            ? row.expiresAt == first
-            : row.extensions == 1 && first <= row.expiresAt && row.expiresAt <= last
-        // An offer may end earlier once its buyer has changed the seats.
-        let isChangedOffer = offerLengths[row.number] != nil && row.requestedSeats != row.firstSeats
-        expect(
-            isInTime || isChangedOffer && row.expiresAt <= last, .termsOfSale,
-            "\(row) ends at \(row.expiresAt) after \(row.extensions) extensions")
+        violations += row.deadlineFlaws(within: event.ttl, asOfferOf: offerLengths[row.number])
     }
 
     /// Checks that a new hold was made while the event was on sale, and within the user's limit. If
@@ -303,14 +299,16 @@ package struct ShardAudit {
         guard let row = events[new.eventNumber] else { return }
         let (event, change) = (row.content, changedEvents[new.eventNumber])
         // One entry may contain both the hold and a later change by the organizer.
-        let isClosed = row.isClosed(at: new.createdAt, facts.level, toSellers: isBySeller)
+        let isClosed =
+            row.isClosed(at: new.createdAt, facts.level, toSellers: isBySeller)
+            && !facts.takesNoFurtherSeat(new, row.terms?.status)
         let mayHaveBeenOpen =
             change?.wasClosed == false || isBySeller || facts.reopened.contains(event.event)
         expect(
             !isClosed || change?.at == clock && mayHaveBeenOpen || hasPaymentReport,
             .termsOfSale, "\(new) of an event that isn't sold")
         guard change?.at != clock else { return }
-        let opensAt = terms.opening(for: new, at: event)
+        let opensAt = replacements.contains(new.number) ? .zero : terms.opening(for: new, at: event)
         expect(
             new.createdAt >= opensAt, .termsOfSale, "\(new) before the sale opens at \(opensAt)")
         guard let max = event.maxSeatsPerUser else { return }

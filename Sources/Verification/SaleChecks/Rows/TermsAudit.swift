@@ -85,6 +85,7 @@ struct TermsAudit {
         func expect(_ holds: Bool, _ what: String) {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
+        if options?.replaced != nil { return [] }
         allotments.check(hold, holds[hold.number], options?.allotment, expect)
         if facts.level >= .v16, !facts.requestedBySellers.contains(hold.id),
             options?.allotment != nil, let pool = holds[hold.number]?.pool

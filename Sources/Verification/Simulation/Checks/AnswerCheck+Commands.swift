@@ -61,13 +61,13 @@ extension WriteOperation {
                 .observeRefund(ObserveRefund(payoutOf: refund, reference, expecting: amount)))
         case .reportPayout(let report): .shard(report.refund.shard, .observeRefund(report))
         case .reportDispute(let report): .shard(report.payment.shard, .observeDispute(report))
-        case .setBlocked(let event, let seats, let target, let allotment):
+        case .setBlocked(let event, let seats, let target, let allotment, let includesTaken):
             .shard(
                 event.shard,
                 .setBlocked(
                     SetBlocked(
                         event: event, seats: seats.map(NodeSale.index), target: target,
-                        allotment: allotment)))
+                        allotment: allotment, includesTaken: includesTaken)))
         case .feature(let command): .shard(command.traits.event.shard, .feature(command))
         case .giveOrder(let command): .shard(command.order.shard, .giveOrder(command))
         case .correctOrder(let command): .shard(command.order.shard, .correctOrder(command))
@@ -164,6 +164,7 @@ extension HoldSeats {
         }
         options.move = nil
         options.inherited = nil
+        options.isByOrganizer = nil
         options.exchangedTypes = []
         // A fare without a ticket type is the leader's copy of a price that the seller has set.
         options.fares.removeAll { $0.type == nil }
@@ -181,6 +182,9 @@ extension Inventory {
         case .shard(let shard, .hold(var hold)):
             guard let exchange = hold.options?.exchange else { break }
             hold.options?.exchangedTypes = ticketTypes(of: exchange)
+            if exchange.changesHands, level >= .v16, event(hold.event)?.content.status == .paused {
+                hold.options?.isByOrganizer = true
+            }
             // If the old order belongs to another event, a leader turns the exchange into a move,
             // which carries what the new event needs to know about that order.
             if event(hold.event) != nil,
@@ -257,6 +261,7 @@ extension NewHoldOptions {
                     order: $0.order, seats: $0.seats.map(NodeSale.index),
                     changesHands: mayChangeHands)
             })
+        (options.category, options.replaced) = (category, replaced)
         options.fares = tickets.map { FareChoice(seat: NodeSale.index($0.key), type: $0.value) }
             .sorted { $0.seat < $1.seat }
         return options

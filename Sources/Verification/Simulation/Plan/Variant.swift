@@ -22,6 +22,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
     case hostedCheckout, lateMoney, namedPayments, dashboard, seatPrices, lowestPrices
+    case hallChanges
     case tornLog, limitedDoubt, monotonicJumps, unevenBoots, lateFrames, mixedClocks,
         tearsDuringSale
     case calls, disconnections, contractOnly
@@ -63,6 +64,8 @@ package enum Variant: String, CaseIterable, Sendable {
             [Remainders(1_824...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .lowestPrices:
             [Remainders(1_888...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
+        case .hallChanges:
+            [Remainders(2_304...2_815, modulo: 4_096), Remainders(1...3, modulo: 4)]
         case .tornLog: [Remainders([1], modulo: 16)]
         case .limitedDoubt: [Remainders([1], modulo: 32)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
@@ -153,6 +156,9 @@ extension Scenario {
         case .dashboard: clientLoad.usesDashboard = true
         case .seatPrices: clientLoad.pricesSeats = true
         case .lowestPrices: clientLoad.setsMinimums = true
+        case .hallChanges:
+            clientLoad.changesHalls = true
+            openSalesOften()
         case .tornLog: tearsLog = true
         case .limitedDoubt: limitsDoubt = true
         case .monotonicJumps:

@@ -18,8 +18,9 @@ package struct NodeSale: Sendable {
             })
     ]
 
+    /// The standing places `Pit-1`…`Pit-10` follow in the halls that `HallManager` extends.
     package static func seat(_ number: Int) -> String {
-        "\(["A", "B", "C"][number / 10])-\(number % 10 + 1)"
+        "\(["A", "B", "C", "Pit"][number / 10])-\(number % 10 + 1)"
     }
 
     static func name(_ seat: SeatIndex) -> String { Self.seat(Int(seat.rawValue)) }
@@ -30,7 +31,7 @@ package struct NodeSale: Sendable {
     }
 
     private static let numbers = Dictionary(
-        uniqueKeysWithValues: (0..<seatCount).map { (seat($0), $0) })
+        uniqueKeysWithValues: (0..<seatCount + 10).map { (seat($0), $0) })
 
     /// The payment provider's name, which is the default in a node's configuration.
     static let provider = "simulated"
@@ -38,7 +39,9 @@ package struct NodeSale: Sendable {
     /// The venue of every sale.
     package static var newVenue: WriteOperation { newVenue(with: sections) }
 
-    static func newVenue(with sections: [LayoutSection]) -> WriteOperation {
+    static func newVenue(with sections: [LayoutSection], as venue: VenueID = venue)
+        -> WriteOperation
+    {
         let layout = LayoutCodec.encode(sections)
         return .createVenue(
             NewVenue(

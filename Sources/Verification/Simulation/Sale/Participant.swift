@@ -90,6 +90,8 @@ extension ClientLoad {
                 pricesSeats,
                 SeatPricer(PRNG(seed: mix64(seed ^ 0x9A1CE)), setsMinimums: setsMinimums)
             ),
+            // The audit of wishes knows only one hall.
+            (changesHalls && !hasWishes, HallManager(PRNG(seed: mix64(seed ^ 0x4A11)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),
         ]

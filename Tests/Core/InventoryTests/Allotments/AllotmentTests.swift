@@ -44,6 +44,7 @@ import Testing
 
     @Test mutating func aClosedAllotmentSellsNothingMore() throws {
         _ = allot([0, 1, 2], to: "fans")
+        world.open("fans", of: event)
         world.now = WallTime(2_000_000)
         let hold = try #require(
             world.hold(event, seats: [0], allotment: AllotmentKey(name: "fans")).hold)
@@ -64,6 +65,7 @@ import Testing
     ) throws {
         (world, event) = World.withEvent(level: level)
         _ = allot([0, 1], to: "fans")
+        world.open("fans", of: event)
         let hold = try #require(world.hold(event, seats: [0], allotment: fans).hold)
         _ = set { $0.closesAt = .some(World.start) }
         #expect(world.amend(hold.id, adding: [1, 2]).tag == "refused wish allotmentClosed")
@@ -85,6 +87,7 @@ import Testing
     @Test mutating func lookalikeAllotmentCodeIsStoredByteForByte() throws {
         let (apart, composed) = ("CAFE\u{301}", "CAF\u{C9}")
         _ = allot([0], to: "fans")
+        world.open("fans", of: event)
         world.now = WallTime(2_000_000)
         _ = set { $0.code = .some(apart) }
         _ = set { $0.code = .some(composed) }
@@ -102,6 +105,7 @@ import Testing
 
     @Test mutating func allotmentSeatsStayBlockedForOthersAfterARelease() throws {
         _ = allot([0, 1], to: "fans")
+        world.open("fans", of: event)
         world.now = WallTime(2_000_000)
         #expect(world.hold(event, [0]).tag == "refused seats unavailable")
         let hold = try #require(
@@ -115,6 +119,7 @@ import Testing
 
     @Test mutating func seatsOfALapsedPresaleHoldStayWithThePresale() {
         _ = allot([0], to: "fans")
+        world.open("fans", of: event)
         world.now = WallTime(2_000_000)
         _ = world.hold(event, seats: [0], allotment: AllotmentKey(name: "fans"))
         world.now = world.now + .seconds(400)
@@ -126,6 +131,7 @@ import Testing
 
     @Test mutating func pickChoosesOnlyAmongTheAllotmentsSeats() throws {
         _ = allot([5, 6, 7, 8], to: "fans")
+        world.open("fans", of: event)
         world.now = WallTime(2_000_000)
         let key = AllotmentKey(name: "fans")
         let hold = try #require(world.hold(event, SeatPick(quantity: 2), allotment: key).hold)
@@ -141,6 +147,7 @@ import Testing
     @Test mutating func aRestartKeepsAllotments() throws {
         _ = allot([0, 1, 2], to: "fans")
         _ = allot([2], to: "press")
+        world.open("fans", of: event)
         _ = set { $0.closesAt = .some(WallTime(3_000_000)) }
         let restored = try world.restored()
         #expect(restored.digest == world.inventory.digest)

@@ -30,6 +30,7 @@ import Testing
 
     @Test func archivingWaitsForOpenHoldsAndPayments() throws {
         var (world, event) = World.withEvent()
+        world.keepSelling(event)
         try world.letPass(event)
         let hold = try world.held(event, [0])
         _ = world.archive(event)
@@ -48,6 +49,7 @@ import Testing
 
     @Test func archivedEventRefusesEveryWrite() throws {
         var (world, event) = World.withEvent(maxSeatsPerUser: 9)
+        world.keepSelling(event)
         try world.letPass(event)
         let paid = try world.booked(event, [0, 1])
         let ended = try world.held(event, [2], key: "ended")
@@ -269,6 +271,7 @@ import Testing
     /// A node may remember an ended hold for longer than the cluster remembers its event.
     @Test func endedHoldMayOutliveItsPurgedEvent() throws {
         var (world, event) = World.withEvent()
+        world.keepSelling(event)
         try world.letPass(event)
         let hold = try world.held(event, [0])
         _ = world.release(hold.id)
@@ -280,7 +283,7 @@ import Testing
             world.inventory = try world.tables.restarted()
         }
         world.pass(.zero)
-        _ = world.apply(world.newEvent("e"))
+        _ = world.apply(world.newEvent("e", startsAt: world.now))
         _ = try world.held(event, [1])
         world.pass(World.replayWindow)
         #expect(world.tables[event.shard].holds.count == 1)

@@ -70,6 +70,9 @@ extension World {
 }
 
 extension World {
+    /// Lets the event sell after its show.
+    mutating func keepSelling(_ event: EventID) { change(event) { $0.offSaleAt = WallTime(.max) } }
+
     /// Creates another event in the shard.
     mutating func eventOnSale(in shard: ShardID) throws -> EventID {
         let index = index

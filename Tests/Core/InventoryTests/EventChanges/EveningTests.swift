@@ -33,6 +33,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
     }
 
     @Test mutating func festivalIsArchivedAndPurgedByItsEndTime() throws {
+        world.keepSelling(event)
         world.now = day(10)
         _ = (world.archive(event), world.archive(concert))
         #expect(world.hold(concert, [0]).tag == "refused archived")

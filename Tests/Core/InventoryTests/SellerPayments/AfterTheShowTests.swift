@@ -66,18 +66,28 @@ struct AfterTheShowTests {
         #expect(sale.charge() == "order confirmed")
     }
 
-    @Test(arguments: [DeadlineRule.free, .report])
-    func chargeWithinItsLockBooksAfterTheShow(rule: DeadlineRule) throws {
-        var sale = try HostedSale(lock: rule == .free ? Self.day : .seconds(20), rule)
+    @Test(arguments: [DeadlineRule.free, .report], [FeatureLevel.v15, .current])
+    func chargeWithinItsLockBooksAfterTheShowOnlyAtLevel15(rule: DeadlineRule, level: FeatureLevel)
+        throws
+    {
+        var sale = try HostedSale(level: level, lock: rule == .free ? Self.day : .seconds(20), rule)
         sale.pass(to: HostedSale.endOfShow)
-        #expect(sale.charge() == "order confirmed")
+        #expect(sale.charge() == (level == .v15 ? "order confirmed" : "order failed"))
     }
 
     @Test func invoiceIsPaidAfterTheShow() throws {
-        var sale = try HostedSale()
+        var sale = try HostedSale(.report)
         sale.pass(to: HostedSale.endOfShow)
         #expect(sale.markPaid("INV-1", method: "transfer") == "order confirmed")
         #expect(sale.charge("INV-1", method: "transfer") == "order confirmed again")
+    }
+
+    @Test(arguments: [FeatureLevel.v15, .current])
+    func reportAfterItsLockAndItsShowIsRefusedFromLevel16(level: FeatureLevel) throws {
+        var sale = try HostedSale(level: level)
+        sale.pass(to: HostedSale.endOfShow)
+        let tag = sale.markPaid("R-1", method: "card")
+        #expect(tag == (level == .v15 ? "order confirmed" : "refused show over"))
     }
 
     @Test func chargeForAnArchivedShowKeepsItsOwnReason() throws {

@@ -40,6 +40,7 @@ struct RandomSeason {
 
     private mutating func createEvent() {
         var event = world.newEvent("\(world.bits())", startsAt: world.now + hours(10...60))
+        if world.level.keepsLocalStarts { event.utcOffsetSeconds = 3_600 }
         event.owner = pick(["north\u{1F}shop", "south\u{1F}shop"]) ?? ""
         _ = world.apply(event)
         events.append(event.event)

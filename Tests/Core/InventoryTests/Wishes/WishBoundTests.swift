@@ -63,7 +63,7 @@ struct WishBoundTests {
         let offer = try #require(try world.offer(of: wish, event))
         let end = world.amend(offer.hold, adding: [10, 11]).hold?.expiresAt
         #expect(end == world.now + .seconds(level == .current ? 300 : 3_600))
-        _ = world.observe(try world.begun(offer.hold), .succeeded)
+        _ = world.observe(try world.begun(offer.hold, expecting: 2_300), .succeeded)
         let text = try certificate(of: event, in: &world)(world)
         #expect(text.contains(level == .current ? " wish " : " open "))
     }

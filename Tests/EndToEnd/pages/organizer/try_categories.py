@@ -15,7 +15,8 @@ READ_COLOURS = """async (colours) => {
     const { channelsOf, contrast } = await import("/pages/buyer/colour.js");
     const floor = getComputedStyle(document.documentElement).getPropertyValue("--floor");
     return colours.map((color) => {
-        const shown = channelsOf(new PriceSigns([1], [{ name: "A", price: 1, color }]).colours[0]);
+        const signs = new PriceSigns([1], [{ name: "A", price: 1, color }], [0]);
+        const shown = channelsOf(signs.colours[0]);
         const spread = Math.max(...shown) - Math.min(...shown);
         return [color, contrast(shown, channelsOf(floor)), spread];
     });
@@ -74,7 +75,7 @@ def test_a_category_gets_its_seats_by_dragging_and_copies_keep_it(page, theatre,
     press(page, "Save as draft")
     see(page, "is saved")
     assert [(show["prices"], show["price_categories"]) for show in theatre.shows()] == [
-        (USUAL | CENTRE, [PREMIUM])] * 2
+        (USUAL | CENTRE, [PREMIUM | {"id": "Premium", "seats": list(CENTRE)}])] * 2
 
 
 def test_buyers_and_cashiers_get_the_best_seats_of_a_category(browser, page, theatre):
@@ -88,7 +89,8 @@ def test_buyers_and_cashiers_get_the_best_seats_of_a_category(browser, page, the
         buyer.get_by_label("Price category").select_option(label="Premium · £75")
         press(buyer, "Reserve the best 2 seats · £150")
         expect(basket(buyer).locator(".category")).to_have_text(["Premium"] * 2)
-        theatre.ask("PATCH", f"/events/{show}", price_categories=[PREMIUM | {"name": "Gold"}])
+        theatre.ask("PATCH", f"/events/{show}",
+                    price_categories=[PREMIUM | {"id": "Premium", "name": "Gold"}])
         expect(basket(buyer).locator(".category")).to_have_text(["Gold"] * 2)
         expect(buyer.locator(".changed")).to_be_hidden()
     theatre.open(page, f"show/{show}/sell")
@@ -133,15 +135,11 @@ def test_another_date_keeps_its_own_price_when_a_category_is_renamed(page, theat
     theatre.open(page, f"show/{first}/details")
     enter(page, Name_of_the_category="Gold", Colour="#aa7700")
     press(page, "Add a category")
-    enter(page, Name_of_the_category="Standard", Price_of_its_seats="75")
-    press(page, "Save changes")
-    expect(page.locator("input:invalid")).to_have_js_property(
-        "validationMessage", "Gold has this price already.")
-    enter(page, Price_of_its_seats="24")
+    enter(page, Name_of_the_category="Standard", Price_of_its_seats="24")
     look(page, "a form with categories")
     press(page, "Save changes")
     see(page, "You changed 2 dates.")
-    assert [[tuple(one.values()) for one in show["price_categories"]]
+    assert [[(one["name"], one["price"], one["color"]) for one in show["price_categories"]]
             for show in theatre.shows()] == [
         [("Gold", price, "#aa7700"), ("Standard", 2400, "#7a0a8c")] for price in (7500, 5000)]
 

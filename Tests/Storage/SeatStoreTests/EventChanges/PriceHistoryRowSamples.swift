@@ -22,6 +22,20 @@ extension RowSample {
             $0.events = [event(1, seats: 5)]
             $0.events[0].content.utcOffsetSeconds = -18_000
         },
+        RowSample("unreleased event, categories with seats") {
+            $0.events = [event(1, seats: 5)]
+            $0.events[0].content.categories = [
+                SeatCategory(id: "p", name: "Premium", color: "#7a0a8c", seats: ["S-A"]),
+                SeatCategory(name: "Free", seats: [], price: 0),
+            ]
+            $0.events[0].categoryIDs = ["gone", "p", "Free"]
+        },
+        RowSample("unreleased event, former venue") {
+            var former = FormerVenue.blank
+            (former.seatCount, former.lastHold, former.revision) = (3, 70_000, Revision(4))
+            $0.events = [event(1, seats: 5)]
+            $0.events[0].formerVenues = [former]
+        },
         RowSample("d1aa91a log entry, patch of prices") {
             var row = EventLogRow(
                 eventNumber: 1, at: WallTime(5), owner: nil, action: .eventChanged)

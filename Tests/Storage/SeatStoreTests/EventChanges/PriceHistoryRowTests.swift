@@ -22,6 +22,9 @@ import Testing
         let commands = RandomCommands(seed: 1, startsAt: WallTime(1_000))
         event = commands.events[0].event
         for command in commands.newVenue + commands.newEvents { apply(command) }
+        var change = AmendEvent(event: event)
+        change.offSaleAt = WallTime(1_900_000_000_000)
+        apply(.shard(event.shard, .amendEvent(change)))
     }
 
     private mutating func apply(_ command: Command) {

@@ -40,4 +40,8 @@ extension RowSample {
                     $0.inheritedFingerprints = 7
                 }
             ])
+        + others(
+            "unreleased terms of a hold", \.terms.holds,
+            HoldTermsRow(holdNumber: 3, pool: 0, exchangedOrder: 0, exchangedSeats: []),
+            ["with a first hold": { $0.firstHold = 2 }])
 }

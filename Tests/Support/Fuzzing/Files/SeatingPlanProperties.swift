@@ -27,7 +27,9 @@ enum SeatingPlanProperties {
         return .accepted
     }
 
-    private static let hall = try? PlanFile(Array("Section,Row,Seat\nStalls,A-B,1-20".utf8)).plan
+    private static let hall = try? PlanFile(
+        Array("Section,Row,Seat\nStalls,A,1-20\nStalls,B,1-20".utf8)
+    ).plan
 
     /// The same reader opens lists of prices and of orders.
     private static func checkAsOtherTables(_ input: [UInt8]) throws(BrokenProperty) {

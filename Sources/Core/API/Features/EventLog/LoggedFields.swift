@@ -45,6 +45,9 @@ struct LoggedFields: CommandVisitor {
             }
             add("hold_ttl_seconds", .object(short))
         }
+        if let index = members.firstIndex(where: { $0.key == "categories" }) {
+            members[index] = JSONValue.Member("price_categories", members[index].value)
+        }
         guard let index = members.firstIndex(where: { $0.key == "paused" }) else { return }
         let status: EventStatus = members[index].value == .boolean(true) ? .paused : .onSale
         members[index] = JSONValue.Member("status", .string(status.apiName))
@@ -102,6 +105,9 @@ struct LoggedFields: CommandVisitor {
     ) {
         if Value.self == SectionPrice.self, let prices = values as? [SectionPrice] {
             return add(name, .object(prices.map { .init($0.section, .integer($0.amount)) }))
+        }
+        if "\(name)" == "seats", let keys = values as? [String] {
+            return add(name, .array(keys.map(JSONValue.string)))
         }
         let elements = values.map { value in
             var value = value

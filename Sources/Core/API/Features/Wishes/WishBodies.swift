@@ -61,6 +61,7 @@ struct WishBody: RequestBody {
 
     func check() throws(Problem) {
         guard pick.priceMin == nil else { throw .invalid("pick.price_min", "is only for holds") }
+        guard pick.category == nil else { throw .invalid("pick.category", "is only for holds") }
         guard pick.sections?.count ?? 0 > MakeWish.sectionsMax else { return }
         throw Problem(
             .limitExceeded, field: "pick.sections", "exceeds the limit of \(MakeWish.sectionsMax)")

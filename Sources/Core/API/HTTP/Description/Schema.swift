@@ -179,6 +179,22 @@ extension Schema {
             .with("else", Self.having(second))
     }
 
+    func requiring(only names: [String]) -> Schema {
+        Schema(keywords: keywords.filter { $0.key != "required" })
+            .with("required", .array(names.map(JSONValue.string)))
+    }
+
+    /// The same, but both may be missing beside the third.
+    func withEither(_ first: String, _ second: String, unless third: String) -> Schema {
+        let other = JSONValue.object([
+            JSONValue.Member("if", Self.having(second)),
+            JSONValue.Member("else", Self.having(third)),
+        ])
+        return with("if", Self.having(first))
+            .with("then", .object([JSONValue.Member("not", Self.having(second))]))
+            .with("else", other)
+    }
+
     /// Requires the first of these members unless the second is a string. Both are allowed.
     func requiring(_ first: String, orText second: String) -> Schema {
         let text = JSONValue.object([JSONValue.Member(second, Schema.string.value)])

@@ -69,13 +69,7 @@ extension Incoming {
         case .amountChanged(let amount, let currency):
             .amountChanged(to: amount, currency, at: endpoint)
         case .eventInvalid(let reason): reason.problem
-        case .tooFewSeats(let available):
-            Problem(
-                .seatsUnavailable,
-                available == 0
-                    ? "No matching seats are available."
-                    : "Too few matching seats are available, or they aren't next to each other.",
-                available: available)
+        case .tooFewSeats(let available): tooFewSeats(available)
         case .optionRefused(let reason): reason.problem ?? routeGroupProblem(refusal)
         case .fareInvalid(let reason): reason.problem
         case .refundTooHigh(let max) where endpoint == .refundOrder:
@@ -97,6 +91,15 @@ extension Incoming {
                 "This key didn't make the sale, so this call requires an organizer's key.")
         case .feature: routeGroupProblem(refusal)
         }
+    }
+
+    private func tooFewSeats(_ available: Int) -> Problem {
+        Problem(
+            .seatsUnavailable,
+            available == 0
+                ? "No matching seats are available."
+                : "Too few matching seats are available, or they aren't next to each other.",
+            available: available)
     }
 
     private func inProgress(_ subject: String) -> Problem {
@@ -211,6 +214,12 @@ extension HoldOptionError {
         switch self {
         case .unknownSection(let position):
             .unprocessable("pick.sections[\(position)]", "is not a section of this event")
+        case .unknownCategory: .unprocessable("pick.category", "is not a category of this event")
+        case .holdNotReplaceable:
+            .unprocessable(
+                "replaces", "must be a hold of this event without an order, exchange or wish")
+        case .seatsNotInHold:
+            .unprocessable("seat_ids", "must be the seats of the replaced hold, or be left out")
         case .exchangeReserved:
             .unprocessable("paying.reservation", "can't be used for an exchange")
         case .orderNotExchangeable:
@@ -285,6 +294,18 @@ extension EventChangeError {
                 .notOnSale,
                 "The event is about to be cancelled. To take that back, set cancel_at to null.")
         case .cancellationInThePast: .cancellationInThePast
+        case .unknownVenue:
+            .unprocessable("venue_id", "is not a venue of this event's organization and group")
+        case .otherSeats:
+            .unprocessable(
+                "venue_id",
+                "must begin with the present venue's sections, unchanged; only a last standing "
+                    + "section may be longer")
+        case .tooManyVenues:
+            .unprocessable("venue_id", "can be changed at most \(FormerVenue.countMax) times")
+        case .drawPending:
+            Problem(.notOnSale, "Seats can't be added until the event's ballot has been drawn.")
+        case .category(let reason): reason.problem
         }
     }
 }
@@ -307,7 +328,7 @@ extension Limit {
 }
 
 extension PriceError {
-    fileprivate func problem(in field: String) -> Problem {
+    func problem(in field: String) -> Problem {
         switch self {
         case .missing(let section):
             .unprocessable(field, "has no price for section \(section)")

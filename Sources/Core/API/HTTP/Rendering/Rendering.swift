@@ -70,8 +70,8 @@ struct Rendering {
         switch outcome {
         case .done, .refundsDue: return done
         case .event(let event, let replay): return self.event(event, replay)
-        case .blocked(let event, let revision):
-            return incoming.json(.ok, .blockResult, (event, revision))
+        case .blocked(let event, let revision, let orders):
+            return incoming.json(.ok, .blockResult, (event, revision, orders))
         case .feature: return routeGroupResponse(.outcome(outcome))
         case .hold(let hold, let replay): return self.hold(hold, replay)
         case .released: return incoming.response(.noContent) { _ in }

@@ -67,10 +67,12 @@ extension NamedSchema {
         fields.always("group", content?.event.event.group.rawValue)
         // This version always sends the list, but earlier ones don't.
         fields.when(true) {
-            $0.list("price_categories", content?.event.priceCategories, .shownCategory)
+            $0.list("price_categories", content?.categories?.all, .shownCategory)
         }
         let offset = location?.timeZone == nil ? nil : content?.event.utcOffsetSeconds
         fields.optional("utc_offset_seconds", offset, as: .integer())
+        let former = content?.formerVenues.map(\.venue.text)
+        fields.optional("former_venue_ids", former == [] ? nil : former)
     }
 
     static let refundCounts = ResponseBody<RefundCounts>("RefundCounts") { counts, fields in

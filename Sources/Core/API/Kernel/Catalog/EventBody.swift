@@ -21,7 +21,7 @@ struct EventBody: RequestBody {
     private var endsAt: WallTime?
     private var ticketTypes: TicketTypeList?
     private var description, imageURL: String?
-    private var priceCategories: [PriceCategory]?
+    fileprivate var priceCategories: [SeatCategory]?
 
     init(bounds: HoldTTL) { self.bounds = bounds }
 
@@ -95,7 +95,7 @@ struct EventBody: RequestBody {
         command.endsAt = endsAt
         command.description = description
         command.imageURL = imageURL
-        command.priceCategories = priceCategories == [] ? nil : priceCategories
+        command.categories = priceCategories == [] ? nil : priceCategories
         command.ticketTypes = ticketTypes?.types ?? []
         command.sellersTypes = ticketTypes?.sellersTypes
         return command
@@ -106,6 +106,7 @@ extension Request {
     mutating func newEvent() throws(Problem) -> WriteOperation {
         let key = try incoming.requiredIdempotencyKey()
         let event = try body(EventBody(bounds: configuration.holdTTL))
+        if event.priceCategories?.haveSeats == true { incoming.level = .v16 }
         return try key.operation { key throws(Problem) in
             let id = EventID.derived(
                 owner: incoming.owner, key: key, in: configuration.group,

@@ -10,7 +10,8 @@ struct EventChangeBody: RequestBody {
     var change: AmendEvent
     private var ttl: TTLBody?
     private var ticketTypes: TicketTypeList??
-    private var priceCategories: [PriceCategory]??
+    private var priceCategories: [SeatCategory]??
+    private var venue: String?
 
     init(of event: EventID, bounds: HoldTTL) {
         self.bounds = bounds
@@ -33,10 +34,19 @@ struct EventChangeBody: RequestBody {
         fields.removable("description", &change.description, .description)
         fields.removable("image_url", &change.imageURL, .link)
         fields.removable("price_categories", &priceCategories, PriceCategoriesKind())
+        fields.optional("category_prices", &change.categoryPrices, .prices)
+        fields.optional("venue_id", &venue, .text(.id(VenueID.self)))
     }
 
     /// A time in `cancel_at` pauses the sale now, and cancels the event later.
     func check() throws(Problem) {
+        if let venue, VenueID(venue.normalized) == nil {
+            throw .unprocessable("venue_id", "is not a venue's id")
+        }
+        let ids = change.categoryPrices?.map(\.section) ?? []
+        guard ids.count <= SeatCategory.countMax, Set(ids).count == ids.count else {
+            throw .unprocessable("category_prices", "must name each category at most once")
+        }
         guard case .some(.some) = change.cancelAt, let status = change.status,
             status == .cancelled || status == .onSale
         else { return }
@@ -52,7 +62,8 @@ struct EventChangeBody: RequestBody {
         command.ticketTypes = ticketTypes.map { $0?.types ?? [] }
         command.sellersTypes = ticketTypes??.sellersTypes
         command.publicTypes = ticketTypes??.publicTypes
-        command.priceCategories = priceCategories.map { $0 ?? [] }
+        command.categories = priceCategories.map { $0 ?? [] }
+        command.venue = venue.flatMap { VenueID($0.normalized) }
         command.seen = revision
         if change.status == .cancelled { command.cancelAt = nil }
         return command
@@ -92,7 +103,13 @@ extension Request {
         _ = try incoming.idempotencyKey()
         let sent = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
         let (revision, history) = try incoming.expectedState()
-        return .amendEvent(sent.command(seen: revision), seenIn: history)
+        let change = sent.command(seen: revision)
+        if change.venue != nil || change.categoryPrices != nil
+            || change.categories?.haveSeats == true
+        {
+            incoming.level = .v16
+        }
+        return .amendEvent(change, seenIn: history)
     }
 }
 

@@ -23,6 +23,8 @@ struct HoldBody: RequestBody {
     private(set) var ticket: String?
     /// The ticket type for each seat, such as `child`.
     private(set) var tickets: [String: String]?
+    /// The hold whose seats the new one takes over.
+    private(set) var replaces: String?
     private(set) var annotations = AnnotationFields()
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
@@ -39,9 +41,11 @@ struct HoldBody: RequestBody {
         fields.nullable("queue_ticket", &ticket, .string)
         fields.nullable("tickets", &tickets, TicketsKind())
         annotations.visit(&fields)
+        fields.nullable("replaces", &replaces, .text(.id(HoldID.self)))
     }
 
     func check() throws(Problem) {
+        if let replaces { return try check(replacing: replaces) }
         guard seats != nil || pick != nil else { throw .invalid("seat_ids", "is missing") }
         guard seats == nil || pick == nil else {
             throw .unprocessable("pick", "can't be combined with seat_ids")
@@ -61,6 +65,18 @@ struct HoldBody: RequestBody {
         throw .unprocessable("amounts.\(seat)", "is not one of the requested seats")
     }
 
+    /// The replaced hold decides everything but the user and the annotations.
+    private func check(replacing hold: String) throws(Problem) {
+        guard HoldID(hold) != nil else { throw .unprocessable("replaces", "is not a hold's id") }
+        let others = [
+            ("pick", pick != nil), ("exchange", exchange != nil), ("amounts", amounts != nil),
+            ("ttl_seconds", ttlSeconds != nil), ("allotment", allotment.name != nil),
+            ("code", allotment.code != nil), ("tickets", tickets != nil),
+        ]
+        guard let (name, _) = others.first(where: \.1) else { return }
+        throw .unprocessable(name, "can't be combined with replaces")
+    }
+
     /// Why `tickets` doesn't fit the requested seats. Nil if it does.
     private var ticketsProblem: Problem? {
         let seats = seats?.wrappedValue ?? []
@@ -76,11 +92,16 @@ struct HoldBody: RequestBody {
     /// - Parameter mayChangeHands: whether the order in `exchange` may belong to another user than
     ///   the new hold.
     func options(mayChangeHands: Bool) -> NewHoldOptions? {
-        guard pick != nil || exchange != nil || allotment.name != nil || tickets != nil else {
+        guard
+            pick != nil || exchange != nil || allotment.name != nil || tickets != nil
+                || replaces != nil
+        else {
             return nil
         }
         var options = NewHoldOptions()
         options.pick = pick?.pick
+        options.category = pick?.category?.visible
+        options.replaced = replaces.flatMap { HoldID($0) }
         options.allotment = allotment.key
         options.sections = pick?.sections ?? []
         options.exchange = exchange.flatMap { exchange in
@@ -119,6 +140,8 @@ extension Request {
         let hold = try body(HoldBody(seatsMax: seatsPerHoldMax))
         if hold.amounts != nil { try incoming.requireSeller("amounts") }
         if hold.exchange != nil { try incoming.requireSeller("exchange") }
+        if hold.replaces != nil { try incoming.requireSeller("replaces") }
+        if hold.replaces != nil || hold.pick?.category != nil { incoming.level = .v16 }
         var new = NewHold(
             event: event, user: try incoming.user(named: hold.user), key: hold.key,
             seats: hold.seats ?? InlineTexts(),
@@ -154,7 +177,10 @@ extension NamedSchema {
                 """#
             ),
         ]
-    ) { HoldBody(seatsMax: $0.seatsOfAnyRequestMax).schema.withEither("seat_ids", "pick") }
+    ) {
+        HoldBody(seatsMax: $0.seatsOfAnyRequestMax).schema.withEither(
+            "seat_ids", "pick", unless: "replaces")
+    }
 
     static let pick = NamedSchema("Pick") {
         PickBody(seatsMax: $0.seatsOfAnyRequestMax).sharedSchema

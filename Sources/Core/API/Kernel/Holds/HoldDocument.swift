@@ -33,6 +33,7 @@ extension BodyWriter {
         // Nil for most holds. Only holds with extras, such as ticket types or metadata, have
         // `terms`.
         let fares = hold?.terms?.fares
+        let firstHold = content?.categories == nil ? nil : hold?.terms?.firstHold
         always("hold_id", hold?.id)
         always("event_id", content?.event.event)
         // Write these two from the hold's own bytes, because a `String` for each would allocate.
@@ -47,8 +48,10 @@ extension BodyWriter {
         custom(PricedSeats.fields) { json in
             guard let content, let number = hold?.number else { return }
             hold?.withSeats {
-                PricedSeats(seats: $0, event: content, hold: number, ownFares: fares ?? [])
-                    .appendFields(to: &json)
+                PricedSeats(
+                    seats: $0, event: content, hold: number, ownFares: fares ?? [],
+                    firstHold: firstHold
+                ).appendFields(to: &json)
             }
         }
         always("status", hold?.status.apiName, as: .oneOf(HoldStatus.all.map(\.apiName)))

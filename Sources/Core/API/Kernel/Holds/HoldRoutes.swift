@@ -15,7 +15,7 @@ extension RouteGroup {
                 refusals: [
                     .forbidden, .admissionRequired, .seatsUnavailable, .notOnSale, .holdExpired,
                     .holdReleased, .eventArchived, .idempotencyKeyReused, .limitExceeded,
-                    .unknownSeat, .ttlOutOfRange, .paymentPending,
+                    .unknownSeat, .ttlOutOfRange, .paymentPending, .holdCommitted,
                 ]
             ) { request, random throws(Problem) in .write(try request.newHold(random)) },
             Route(
@@ -123,6 +123,7 @@ extension Request {
             amendment.amounts = change.amounts ?? [:]
             amendment.annotations = change.annotations.change
             amendment.isBySeller = incoming.isBySeller
+            amendment.isByOrganizer = incoming.isByOrganizer
             return .amendHold(amendment)
         }
         return .write(try key?.operation(operation) ?? operation(nil))

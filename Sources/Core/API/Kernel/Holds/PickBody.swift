@@ -11,6 +11,7 @@ struct PickBody: RequestBody {
     private(set) var sections: [String]?
     private var priceMax: Int64?
     private(set) var priceMin: Int64?
+    private(set) var category: String?
     private var isTogether: Bool?
     private var accessible: AccessibleKind.Value?
 
@@ -28,6 +29,7 @@ struct PickBody: RequestBody {
         fields.optional("sections", &sections, SectionsKind())
         fields.nullable("price_max", &priceMax, PriceKind())
         fields.nullable("price_min", &priceMin, PriceKind())
+        fields.nullable("category", &category, .name)
         fields.optional("together", &isTogether, .flag)
         fields.optional("accessible", &accessible, AccessibleKind(seatsMax: seatsMax))
     }

@@ -30,6 +30,7 @@ extension NamedSchema {
         [
             .always("seat_id", .string), .always("amount", .count.orNull),
             .always("ticket_type", .string.orNull), .optional("refunded", .count),
+            .optional("category", .string.orNull),
         ])
 }
 
@@ -49,6 +50,8 @@ struct PricedSeats {
     let ownFares: [Fare]
     /// What was already refunded for single seats.
     var rebates: [Fare] = []
+    /// The hold whose categories the seats have, if that isn't `hold`.
+    var firstHold: UInt64?
 
     /// Every hold's answer has these lists, so names are looked up once, and copied from the first
     /// list to the second. A `ResponseBody` can't do that.
@@ -91,6 +94,10 @@ struct PricedSeats {
         if let rebate = rebates.first(where: { $0.seat == seat }) {
             bytes.appendLiteral(#","refunded":"#)
             bytes.appendDecimal(rebate.amount)
+        }
+        if event.categories != nil, let number = firstHold ?? hold {
+            bytes.appendLiteral(#","category":"#)
+            event.category(of: seat, atHold: number).appendJSON(to: &bytes)
         }
         guard let type = fare.type else { return bytes.appendLiteral(#","ticket_type":null}"#) }
         bytes.appendLiteral(#","ticket_type":"#)

@@ -38,7 +38,7 @@ extension RouteGroup {
                 return try request.read(.feature(totals), query, byDefault: .linearizable)
             },
         ],
-        documents: [.eventTotals, .sectionTotals],
+        documents: [.eventTotals, .sectionTotals, .categoryTotals],
         response: { answer, rendering in
             guard case .feature(.totals(let totals)) = answer else { return nil }
             return rendering.uncached(.eventTotals, totals, isForSeller: true)
@@ -58,6 +58,8 @@ extension NamedSchema {
         fields.always("sold", totals?.sections.reduce(0) { $0 + $1.sold.count })
         fields.always("revenue", totals?.sections.reduce(0) { $0 + $1.sold.revenue })
         fields.list("sections", totals?.sections, .sectionTotals)
+        // This version always sends the list, but earlier ones don't.
+        fields.when(true) { $0.list("categories", totals?.categories, .categoryTotals) }
         fields.list("latest_orders", totals?.latestOrders, .order)
     }
 
@@ -67,6 +69,14 @@ extension NamedSchema {
         fields.always("section_id", section?.id)
         fields.always("sold", section?.sold.count)
         fields.always("revenue", section?.sold.revenue)
+    }
+
+    fileprivate static let categoryTotals = ResponseBody<(id: String, sold: SoldSeats)>(
+        "CategoryTotals"
+    ) { category, fields in
+        fields.always("category_id", category?.id)
+        fields.always("sold", category?.sold.count)
+        fields.always("revenue", category?.sold.revenue)
     }
 }
 

@@ -98,7 +98,7 @@ extension OrderView {
         seats.withUnsafeBufferPointer {
             PricedSeats(
                 seats: $0, event: event.content, hold: holdNumber, ownFares: terms?.fares ?? [],
-                rebates: terms?.rebates ?? []
+                rebates: terms?.rebates ?? [], firstHold: terms?.firstHold
             ).appendFields(to: &bytes)
         }
     }

@@ -68,7 +68,7 @@ extension OrderMoney {
     fileprivate static let seatColumns = [
         "order_id", "status", "user_id", "seat_id", "section", "row", "seat", "price", "currency",
         "confirmed_at", "refunded", "reference", "ticket_type", "holder_name", "holder_email",
-        "metadata", "payment_id",
+        "metadata", "payment_id", "category",
     ]
 
     /// The order's lines of CSV, one for each seat, with cells in the order of `seatColumns`.
@@ -90,11 +90,14 @@ extension OrderMoney {
                 [order.id.text, order.status.apiName, order.user, "", "", "", "", "0"] + [
                     event.event.currency, order.confirmedAt?.text ?? "", "0",
                     annotations.reference ?? "", "",
-                ] + holder + [metadata, payment]
+                ] + holder + [metadata, payment, ""]
             ]
         }
         return wanted.map { seat in
             let location = event.layout.location(of: seat.index)
+            let category = (order.terms?.firstHold ?? order.holdNumber).flatMap {
+                event.category(of: seat.index, atHold: $0)
+            }
             let price = seat.price.map { "\($0)" } ?? ""
             return [
                 order.id.text, (seat.isCancelled ? .cancelled : order.status).apiName, order.user,
@@ -104,7 +107,7 @@ extension OrderMoney {
                 seat.refunded.map { "\($0)" } ?? "",
                 annotations.reference ?? "",
                 order.terms?.fares.first { $0.seat == seat.index }?.type ?? "",
-            ] + holder + [metadata, payment]
+            ] + holder + [metadata, payment, category ?? ""]
         }
     }
 }

@@ -9,12 +9,14 @@ extension RouteGroup {
         routes: [
             Route(
                 .setBlocked, .post, "/events/{id}/blocks", for: .organizer,
-                "Take free seats off sale, or put them back on sale", body: .json(.seatBlock),
+                "Take seats off sale, or put them back on sale", body: .json(.seatBlock),
                 answers: [.json(.ok, .blockResult)],
                 refusals: [.seatsUnavailable, .unknownSeat, .eventArchived, .limitExceeded]
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)
-                return .write(try request.body(BlockBody()).operation(at: event))
+                let body = try request.body(BlockBody())
+                if body.includesTaken == true { request.incoming.level = .v16 }
+                return .write(try body.operation(at: event))
             },
             Route(
                 .readSeatMap, .get, "/events/{id}/seatmap", for: .buyer, also: .openReads,
@@ -46,6 +48,7 @@ private struct BlockBody: RequestBody {
     private var isBlocked: Bool?
     /// The name under which the seats are set aside, for example for a presale.
     private var allotment: String?
+    private(set) var includesTaken: Bool?
 
     /// A presale may have thousands of seats.
     private static let seatsMax = 1_000
@@ -54,6 +57,7 @@ private struct BlockBody: RequestBody {
         fields.required("seat_ids", &seats, .seats(max: Self.seatsMax))
         fields.optional("blocked", &isBlocked, .flag)
         fields.nullable("allotment", &allotment, .label)
+        fields.optional("include_taken", &includesTaken, .flag)
     }
 
     func operation(at event: EventID) throws(Problem) -> WriteOperation {
@@ -65,9 +69,12 @@ private struct BlockBody: RequestBody {
         guard isBlocked || allotment == nil else {
             throw .unprocessable("allotment", "can't be combined with \"blocked\": false")
         }
+        guard includesTaken != true || allotment == nil else {
+            throw .unprocessable("include_taken", "can't be combined with allotment")
+        }
         return .setBlocked(
             event: event, seats: seats, target: isBlocked ? .blocked : .available,
-            allotment: allotment)
+            allotment: allotment, includesTaken: includesTaken ?? false)
     }
 }
 
@@ -118,9 +125,12 @@ extension NamedSchema {
         ]
     ) { _ in BlockBody().schema.requiring("blocked", orText: "allotment") }
 
-    static let blockResult = ResponseBody<(id: EventID, revision: Revision)>("BlockResult") {
+    static let blockResult = ResponseBody<(id: EventID, revision: Revision, orders: [OrderID]?)>(
+        "BlockResult"
+    ) {
         event, fields in
         fields.always("event_id", event?.id)
         fields.always("revision", event?.revision.rawValue)
+        fields.optional("order_ids", event?.orders?.map(\.text))
     }
 }

@@ -33,7 +33,7 @@ package struct AllotmentRow: Hashable, Sendable {
 package struct AllottedSeatRow: Hashable, Sendable {
     package var eventNumber: UInt32
     package var seat: SeatIndex
-    /// 0 if the seat no longer belongs to an allotment.
+    /// 0 if the seat no longer belongs to an allotment, and 255 if it was taken out.
     package var allotment: UInt8
     package init(eventNumber: UInt32, seat: SeatIndex, allotment: UInt8) {
         self.eventNumber = eventNumber

@@ -136,7 +136,8 @@ extension Allotments {
             let event = EventIndex(number: row.eventNumber)
             guard kernel.events.contains(event),
                 row.seat.rawValue < kernel.events[event].states.count,
-                row.allotment > 0, row.allotment <= self[event].rows.count
+                row.allotment > 0,
+                row.allotment <= self[event].rows.count || row.allotment == SeatPools.withdrawn
             else { throw .inconsistent("seat \(row.seat.rawValue) of allotment \(row.allotment)") }
             kernel.move(row.seat, ofEvent: event, toPool: row.allotment)
             self[event].hash &+= RowHash.allottedSeat(row)

@@ -18,7 +18,8 @@ struct Allotments: Feature {
 
     subscript(index: EventIndex) -> EventAllotments {
         get { byEvent[index] ?? EventAllotments() }
-        set { byEvent[index] = newValue.rows.isEmpty ? nil : newValue }
+        // Seats of the pool `withdrawn` have a hash, but no allotment.
+        set { byEvent[index] = newValue.rows.isEmpty && newValue.hash == 0 ? nil : newValue }
     }
 }
 

@@ -95,7 +95,7 @@ extension Certificate {
             event_id \(event.content.event.text)
             issued_at \(text(at))
             sale \(ending.rawValue)
-            seats \(event.seatCount)
+            seats \(event.formerVenues.first { revision <= $0.revision }?.seatCount ?? event.seatCount)
             still_held \(held)
             \(counts ?? "opened_at never")
 

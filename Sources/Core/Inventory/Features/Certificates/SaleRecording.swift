@@ -84,6 +84,14 @@ extension Certificates {
         }
     }
 
+    /// Seats that are added after the opening count as blocked then, and as released later.
+    static func recordGrowth(
+        by count: Int, ofEvent index: EventIndex, _ kernel: inout some CertificateKernel
+    ) {
+        updateRecord(ofEvent: index, &kernel) { $0?.opening?.blocked += UInt32(count) }
+        recordBlocking(of: count, as: .available, ofEvent: index, &kernel)
+    }
+
     /// Begins a new `LimitPeriod` if the organizer has changed the limit of seats per user.
     static func recordLimit(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some CertificateKernel

@@ -181,6 +181,12 @@ struct Door: Sendable {
         holdsCheckedOut = holdsInside
     }
 
+    mutating func addSeats(_ count: Int) {
+        rowPositions += repeatElement(.max, count: count)
+        holdsInside += repeatElement(-1, count: count)
+        holdsCheckedOut += repeatElement(-1, count: count)
+    }
+
     subscript(seat: SeatIndex) -> CheckInRow? {
         let position = rowPositions[Int(seat.rawValue)]
         return position == .max ? nil : rows[CheckInIndex(packed: position)]

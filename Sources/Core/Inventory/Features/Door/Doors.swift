@@ -27,6 +27,10 @@ extension Doors {
         return byEvent[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
     }
 
+    mutating func addSeats(_ count: Int, toEvent index: EventIndex) {
+        byEvent[index.number]?.addSeats(count)
+    }
+
     /// Drops the event's check-ins when it is archived.
     mutating func forgetDoor(ofEvent index: EventIndex) {
         digestChange &-= byEvent.removeValue(forKey: index.number)?.hash ?? 0

@@ -262,6 +262,7 @@ extension AmendEvent {
         var rest = self
         (rest.seen, rest.prices, rest.ticketTypes) = (nil, nil, nil)
         (rest.sellersTypes, rest.publicTypes, rest.priceCategories) = (nil, nil, nil)
+        (rest.categories, rest.categoryPrices) = (nil, nil)
         return rest == AmendEvent(event: event)
     }
 }

@@ -50,7 +50,7 @@ extension EventState {
     private func isFree(_ seat: SeatIndex, for pool: UInt8, within band: PriceBand?) -> Bool {
         guard isFree(seat, for: pool) else { return false }
         guard let band, let content else { return true }
-        return band.contains(content.price(of: seat, asType: 0))
+        return band.contains(seat, of: content)
     }
 
     /// Finds the `count` adjacent free seats in the row that include the most accessible seats,

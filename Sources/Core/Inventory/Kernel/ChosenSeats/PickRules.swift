@@ -9,7 +9,14 @@ extension EventShard {
     mutating func chooseSeats(
         for command: HoldSeats, _ plan: inout HoldPlan
     ) throws(Refusal) -> Bool {
-        guard let pick = command.options?.pick else { return false }
+        guard var pick = command.options?.pick else { return false }
+        if let id = command.options?.category {
+            let all = events[plan.eventIndex].content?.categories?.all
+            guard let position = all?.firstIndex(where: { $0.id.hasSameUTF8(as: id) }) else {
+                throw .optionRefused(.unknownCategory)
+            }
+            pick.category = UInt8(clamping: position)
+        }
         switch choose(pick, for: plan.pool, ofEvent: plan.eventIndex) {
         case .seats(let seats):
             plan.details = HoldDetails(user: command.user, key: command.key, seats: seats)
@@ -143,10 +150,18 @@ extension EventContent {
     /// Whether `rows(for:)` has to look at each row's price.
     var hasRowPrices: Bool { prices.areByRow || ownPrices(ofType: 0)?.areByRow == true }
 
+    /// Nil if the pick accepts all seats of `rows(for:)`.
+    func band(for pick: SeatPick) -> PriceBand? {
+        let id = pick.category.flatMap { categories?.all[Int($0)].id }
+        let band = PriceBand(
+            prices: prices(for: pick), category: id.flatMap { categories?.number(of: $0) })
+        return band == PriceBand() ? nil : band
+    }
+
     /// The pick's limits, moved to the event's next prices, so that all limits between two prices
     /// share one index. With prices of 10, 20, 30 and 40, the limits 15 and 35 give `20..<40`. Nil
     /// if the pick accepts all prices, or if they go by rows, which `rows(for:)` then leaves out.
-    func band(for pick: SeatPick) -> PriceBand? {
+    private func prices(for pick: SeatPick) -> Range<Int64>? {
         guard let amounts = pricesBySeat?.amounts else { return nil }
         var first = amounts.partitionIndex { $0 >= pick.priceMin }
         plant(.pickedBelowMinimum) { first = max(0, first - 1) }
@@ -157,7 +172,7 @@ extension EventContent {
     }
 
     /// The rows whose seats the buyer would accept, in the layout's order. If the buyer names no
-    /// section, only seated sections count, provided the venue has any.
+    /// section and no category, only seated sections count, provided the venue has any.
     func rows(for pick: SeatPick) -> [Range<Int>] {
         let limits = pricesBySeat == nil ? (pick.priceMin, pick.priceMax ?? .max) : (0, .max)
         let isAnySeat =
@@ -166,7 +181,7 @@ extension EventContent {
         guard !isAnySeat else { return [0..<layout.rows.count] }
         let sections =
             pick.sections.isEmpty
-            ? layout.seatedSections
+            ? (pick.category == nil ? layout.seatedSections : Array(layout.sections.indices))
             : Set(pick.sections.map { Int($0) }).sorted().filter(layout.sections.indices.contains)
         // The price limits apply to the default ticket type, which is the first.
         let defaultType = ownPrices(ofType: 0)
@@ -205,6 +220,8 @@ package struct SeatPick: Hashable, Sendable {
     /// Exactly how many of the seats must be accessible, 1…`quantity`. The log stores it after the
     /// hold's reference, because the pick's own encoding must stay as it was released.
     package var accessibleCount: UInt32?
+    /// A position among the event's categories. The rules set it from `HoldOptions.category`.
+    var category: UInt8?
     package init(
         quantity: UInt32, sections: [UInt32] = [], priceMin: Int64 = 0, priceMax: Int64? = nil,
         isTogether: Bool = true, isAccessible: Bool = false, accessibleCount: UInt32? = nil

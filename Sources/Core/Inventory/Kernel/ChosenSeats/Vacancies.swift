@@ -1,7 +1,23 @@
 import Primitives
 
-/// The prices with the default ticket type that a buyer accepts.
-typealias PriceBand = Range<Int64>
+/// The seats that a buyer accepts, by their price with the default ticket type and their category.
+struct PriceBand: Equatable, Sendable {
+    var prices: Range<Int64>?
+    /// A category's number.
+    var category: Int64?
+
+    func contains(_ seat: SeatIndex, of content: EventContent) -> Bool {
+        prices?.contains(content.price(of: seat, asType: 0)) != false
+            && (category == nil || content.categories?.numbers[seat] == category)
+    }
+
+    func refusedSeats(of content: EventContent) -> [Range<Int>] {
+        let byPrice = content.pricesBySeat?.spans.filter { prices?.contains($0.amount) == false }
+        let byCategory = content.categories?.numbers.spans(of: 0..<content.layout.seatCount)
+            .filter { category != nil && $0.amount != category }
+        return ((byPrice ?? []) + (byCategory ?? [])).map(\.seats)
+    }
+}
 
 /// An index of an event's seats that can be chosen, for finding adjacent seats without scanning
 /// every seat. It is derived entirely from the seats' states, so no choice depends on when the
@@ -24,7 +40,7 @@ struct Vacancies: Sendable {
     let pool: UInt8
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
-    /// Seats with a price outside this band count as taken. Nil if prices don't matter.
+    /// Seats outside this band count as taken. Nil if all are accepted.
     let band: PriceBand?
     private let layout: Layout
     /// A bit for each seat, set if the seat can be chosen, which this file calls *free*. Seat `n`
@@ -67,10 +83,8 @@ struct Vacancies: Sendable {
                 excluded[seat >> 6] |= 1 << UInt64(seat & 63)
             }
         }
-        if let band {
-            for span in content.pricesBySeat?.spans ?? [] where !band.contains(span.amount) {
-                for seat in span.seats { excluded[seat >> 6] |= 1 << UInt64(seat & 63) }
-            }
+        for seat in (band?.refusedSeats(of: content) ?? []).joined() {
+            excluded[seat >> 6] |= 1 << UInt64(seat & 63)
         }
         for word in excluded.indices { free[word] &= ~excluded[word] }
         for row in rows.indices {

@@ -81,6 +81,7 @@ extension EventShard {
             terms.firstIssue = former?.firstIssue ?? row.number
             terms.rebates = former?.rebates.filter { row.seats.contains($0.seat) } ?? []
         }
+        keepCategories(ofHold: row.holdNumber, inHold: holds.lastNumber, event: event)
         guard let slot = holds.slot(ofID: reissue.hold) else {
             invariantFailure("INV-47: order \(row.number) is reissued without a hold")
         }

@@ -68,8 +68,13 @@ package struct AmendEvent: Hashable, Sendable {
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??
     package var description, imageURL: String??
-    /// Replaces all categories.
+    /// Replaces all categories. Level 15 has the first, and later levels the second.
     package var priceCategories: [PriceCategory]?
+    package var categories: [SeatCategory]?
+    /// A price for all seats of some categories, whose ids are the keys.
+    package var categoryPrices: [SectionPrice]?
+    /// A venue with more seats.
+    package var venue: VenueID?
     /// See `CreateEvent.utcOffsetSeconds`. Only counts beside `startsAt`.
     package var utcOffsetSeconds: Int64?
     package init(event: EventID) { self.event = event }
@@ -81,6 +86,9 @@ package struct AmendEvent: Hashable, Sendable {
         try visitor.added(2, "public_types", &publicTypes, since: .v11)
         try visitor.added(3, "price_categories", &priceCategories, since: .v15)
         try visitor.added(4, "utc_offset_seconds", &utcOffsetSeconds, since: .v16)
+        try visitor.added(5, "categories", &categories, since: .v16)
+        try visitor.added(6, "category_prices", &categoryPrices, since: .v16)
+        try visitor.added(7, "venue_id", &venue, since: .v16)
     }
 }
 
@@ -113,4 +121,12 @@ package enum EventChangeError: Hashable, Sendable {
     case cancellationScheduled
     /// The cancellation would leave no time to take it back.
     case cancellationInThePast
+    /// The new venue doesn't exist, or is another organization's.
+    case unknownVenue
+    /// The new venue doesn't begin with the present sections.
+    case otherSeats
+    case tooManyVenues
+    /// Seats can't be added while a draw is about to give out the present ones.
+    case drawPending
+    case category(CategoryError)
 }

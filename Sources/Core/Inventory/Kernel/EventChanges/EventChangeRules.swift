@@ -7,14 +7,19 @@ extension EventShard {
     struct EventPlan {
         var index: EventIndex
         var row: EventRow
+        /// Nil unless the event moves to another venue.
+        var layout: Layout?
     }
 
-    func decideEventChange(_ command: AmendEvent, at now: WallTime) -> Decision<EventPlan> {
+    func decideEventChange(_ command: AmendEvent, at now: WallTime, _ scope: EntryScope)
+        -> Decision<EventPlan>
+    {
         guard let index = eventIndex(command.event), let view = view(ofEvent: index) else {
             return .refuse(.notFound(.event))
         }
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
-        let before = events[index].row
+        var before = events[index].row
+        if level.categoriesOwnSeats { before.keep(view.content.categories) }
         let terms = before.terms
         var row = before
         // From level 15 on, no hold needs a whole list, because `keepPrices` stores differences.
@@ -23,6 +28,17 @@ extension EventShard {
             row.keepTicketTypes(before: types, lastHold: lastHold)
         }
         command.apply(to: &row, lastHold: lastHold)
+        var layout = view.content.layout
+        do throws(Refusal) {
+            if let venue = command.venue, venue != before.content.venue {
+                layout = try move(&row, from: layout, to: venue, scope)
+            }
+            try row.changeCategories(by: command, from: view.content.categories, in: layout, level)
+        } catch {
+            return .refuse(error)
+        }
+        let hasGrown = row.content.venue != before.content.venue
+        let types = hasGrown ? row.content.ticketTypes : command.ticketTypes
         let isBeyondRecall = before.isBeyondRecall(at: now)
         // If the scheduled time has passed, the organizer must not be told that the cancellation is
         // taken back.
@@ -45,7 +61,7 @@ extension EventShard {
             return .refuse(.eventInvalid(.final(.ended)))
         }
         if let error = row.cancellationError(at: now) ?? command.timeError(in: row, level)
-            ?? command.ticketTypes?.firstError(in: view.content.layout, by: level)
+            ?? types?.firstError(in: layout, by: level)
             ?? row.content.defaultTypeError
         {
             return .refuse(.eventInvalid(error))
@@ -56,12 +72,12 @@ extension EventShard {
         if level.movesSaleEnds, keepsSaleEnd, row.content.startsAt != before.content.startsAt {
             return .refuse(.eventInvalid(.saleEndMissing))
         }
-        if command.prices != nil,
-            let error = row.content.prices.firstError(in: view.content.layout, by: max(level, .v7))
+        if command.prices != nil || hasGrown,
+            let error = row.content.prices.firstError(in: layout, by: max(level, .v7))
         {
             return .refuse(.pricesInvalid(error))
         }
-        return .perform(EventPlan(index: index, row: row))
+        return .perform(EventPlan(index: index, row: row, layout: hasGrown ? layout : nil))
     }
 
     mutating func performEventChange(_ plan: EventPlan, at now: WallTime) -> Outcome {
@@ -73,7 +89,7 @@ extension EventShard {
         // may set `closedLateAt`. That value must not be overwritten.
         row.closedLateAt = before.closedLateAt
         if level.keepsPriceDifferences, let content = events[index].content {
-            row.keepPrices(of: content, lastHold: holds.lastNumber)
+            row.keepPrices(of: content, in: plan.layout, lastHold: holds.lastNumber, level)
         }
         if level.storesDateHistory {
             row.dateHistory = dateHistory(ofEvent: index).recording(row, after: before, at: now)
@@ -87,10 +103,11 @@ extension EventShard {
         // new.
         digest &-= events[index].contentHash
         digest &-= RowHash.revision(eventNumber: before.number, before.revision)
-        events[index].amend(row)
+        events[index].amend(row, in: plan.layout)
         digest &+= events[index].contentHash
         digest &+= RowHash.revision(eventNumber: before.number, row.revision)
         markEventDirty(index)
+        if plan.layout != nil { didAddSeats(Int(row.seatCount - before.seatCount), toEvent: index) }
         finishChange(ofEvent: index, from: before, at: now)
         if before.content.maxSeatsPerUser != nil {
             // The event had a seat limit, so it has an index of each user's holds. The index stays
@@ -164,6 +181,7 @@ extension AmendEvent {
         row.content.description = description ?? row.content.description
         row.content.imageURL = imageURL ?? row.content.imageURL
         if let priceCategories {
+            row.content.categories = nil
             row.content.priceCategories = priceCategories.isEmpty ? nil : priceCategories
         }
         if let startsAt {
@@ -216,5 +234,12 @@ extension EventContent {
     /// all events to keep seats from being sold twice.
     func staysOpen(isBySeller: Bool, _ level: FeatureLevel) -> Bool {
         isBySeller && status == .onSale && level.letsSellersGoOn
+    }
+
+    /// Whether an organizer may exchange seats although the sale is closed. During a pause they
+    /// may move guests, but not sell them more seats.
+    func allowsExchange(of givenBack: Int, for taken: Int) -> Bool {
+        // A planted bug, which only the simulator can switch on.
+        status == .paused && (taken <= givenBack || Mutant.pausedExchangeGrows.isPlanted)
     }
 }

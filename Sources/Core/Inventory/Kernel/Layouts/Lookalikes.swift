@@ -142,6 +142,7 @@ extension CreateEvent {
         var event = self
         event.prices = prices.spelled(as: layout)
         event.ticketTypes = ticketTypes.map { $0.spelled(as: layout) }
+        event.categories = categories?.map { $0.spelled(as: layout) }
         return event
     }
 }
@@ -152,7 +153,16 @@ extension AmendEvent {
         var change = self
         change.prices = prices?.spelled(as: layout)
         change.ticketTypes = ticketTypes?.map { $0.spelled(as: layout) }
+        change.categories = categories?.map { $0.spelled(as: layout) }
         return change
+    }
+}
+
+extension SeatCategory {
+    fileprivate func spelled(as layout: Layout) -> SeatCategory {
+        var category = self
+        category.seats = seats?.map { layout.spelling(ofPriced: $0) ?? $0 }
+        return category
     }
 }
 

@@ -16,18 +16,33 @@ extension EventRow {
     }
 
     /// Adds the prices that a change has replaced to the history.
-    /// - Parameter lastHold: the number of the shard's latest hold, which keeps its prices.
-    mutating func keepPrices(of before: EventContent, lastHold: UInt64) {
+    /// - Parameters:
+    ///   - grown: the new layout, in which a key may name other seats. Nil if it stays.
+    ///   - lastHold: the number of the shard's latest hold, which keeps its prices.
+    mutating func keepPrices(
+        of before: EventContent, in grown: Layout?, lastHold: UInt64, _ level: FeatureLevel
+    ) {
         compactFormerPrices(of: before)
-        let layout = before.layout
+        let layout = grown ?? before.layout
         var (old, new) = (PriceHistory.Lists(), PriceHistory.Lists())
-        if content.prices != before.event.prices {
+        if content.prices != before.event.prices || grown != nil {
             old = before.steps(of: before.prices)
-            new = before.steps(of: SeatPrices(content.prices, in: layout))
+            new = [
+                PriceHistory.ofEvent: PriceSteps(SeatPrices(content.prices, in: layout), in: layout)
+            ]
         }
         if content.ticketTypes.fieldsDigest != before.ticketTypes.fieldsDigest {
             old.merge(before.steps(of: before.typePrices)) { $1 }
-            new.merge(before.steps(of: content.ticketTypes.map { $0.ownPrices(in: layout) })) { $1 }
+            let types = content.ticketTypes.map { $0.ownPrices(in: before.layout) }
+            new.merge(before.steps(of: types)) { $1 }
+        }
+        if level.categoriesOwnSeats {
+            let former = before.categories?.numbers ?? EventCategories.noNumbers
+            let present = EventCategories(of: content, ids: categoryIDs, in: layout)?.numbers
+            if former != present ?? EventCategories.noNumbers {
+                old[PriceHistory.ofCategories] = former
+                new[PriceHistory.ofCategories] = present ?? EventCategories.noNumbers
+            }
         }
         terms?.priceHistory.record(old, becoming: new, afterHold: lastHold)
     }
@@ -44,7 +59,7 @@ extension EventShard {
     /// Gives the order its own fares if it needs the history, which is about to be removed.
     mutating func storeFormerPrices(inOrder order: OrderIndex) {
         let index = orders[order].row.eventIndex
-        guard let content = events[index].content, !content.priceHistory.isEmpty else { return }
+        guard let content = events[index].content, content.priceHistory.hasPrices else { return }
         // The feed still shows the seats that the order has had earlier, with their prices.
         let hold = holds[holdSlot(ofOrder: order)].row
         let own = ownFares(ofHold: hold.number)
@@ -60,7 +75,7 @@ extension EventShard {
 
     /// Called in the last step of archiving.
     mutating func forgetPriceHistory(ofEvent index: EventIndex) {
-        guard events[index].row.terms?.priceHistory.isEmpty == false else { return }
-        updateEvent(index) { $0.terms?.priceHistory = PriceHistory() }
+        guard events[index].row.terms?.priceHistory.hasPrices == true else { return }
+        updateEvent(index) { $0.terms?.priceHistory.removePrices() }
     }
 }

@@ -24,6 +24,9 @@ package struct PriceHistory: Hashable, Sendable {
     typealias Lists = [String: PriceSteps]
     /// Stands for the event's own list. No ticket type has an empty id.
     package static let ofEvent = ""
+    /// Stands for the list that has each seat's category in place of a price. No ticket type's id
+    /// has a tab. This list stays when the event is archived, because orders don't store it.
+    package static let ofCategories = "\t"
     /// Every 64th version has all seats, so that no lookup reads more versions than that.
     private static let wholeVersionInterval = 64
 
@@ -37,6 +40,13 @@ package struct PriceHistory: Hashable, Sendable {
     package init() {}
 
     package var isEmpty: Bool { versions.isEmpty }
+    package var hasPrices: Bool { versions.keys.contains { $0 != Self.ofCategories } }
+
+    mutating func removePrices() {
+        let kept = versions[Self.ofCategories] ?? []
+        self = PriceHistory()
+        for version in kept { append(version, to: Self.ofCategories) }
+    }
 
     /// The seat's amount in a list when the hold was made. Nil if the present list applies.
     func amount(of seat: SeatIndex, in list: String, atHold number: UInt64) -> Int64? {
@@ -80,7 +90,7 @@ package struct PriceHistory: Hashable, Sendable {
 
     /// Orders store the prices of their ticket types, so only open holds need these versions.
     private mutating func dropOldVersionsOfTypes() {
-        let types = versions.filter { $0.key != Self.ofEvent }
+        let types = versions.filter { $0.key > Self.ofCategories }
         let changes = Set(types.values.joined().map(\.lastHold)).sorted()
         guard let lastDropped = changes.dropLast(FormerTypes.countMax).last else { return }
         for (list, all) in types {

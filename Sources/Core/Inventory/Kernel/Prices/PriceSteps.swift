@@ -22,6 +22,14 @@ package struct PriceSteps: Hashable, Sendable {
         append(amount, from: 0)
     }
 
+    /// - Parameter amounts: one for each seat, or nil if it has none.
+    package init(amounts: [Int64?]) {
+        self.init()
+        for (seat, amount) in amounts.enumerated() {
+            append(amount ?? SeatPrices.absent, from: seat)
+        }
+    }
+
     /// - Parameter prices: nil for a ticket type without prices of its own.
     init(_ prices: SeatPrices?, in layout: Layout) {
         self.init()
@@ -49,15 +57,28 @@ package struct PriceSteps: Hashable, Sendable {
     /// Gives each seat the amount that `choose` makes of its amounts here and in `other`.
     func merged(with other: PriceSteps, _ choose: (Int64, Int64) -> Int64) -> PriceSteps {
         var result = PriceSteps()
+        forEachStep(beside: other) { result.append(choose($0, $1), from: $2) }
+        return result
+    }
+
+    /// Passes both amounts and the seat, for each seat at which either amount changes.
+    func forEachStep(beside other: PriceSteps, _ visit: (Int64, Int64, Int) -> Void) {
         var (own, others, seat) = (0, 0, 0)
         while seat < .max {
-            result.append(
-                choose(Self.amount(words[own]), Self.amount(other.words[others])), from: seat)
+            visit(Self.amount(words[own]), Self.amount(other.words[others]), seat)
             seat = min(end(ofStep: own), other.end(ofStep: others))
             if end(ofStep: own) == seat { own += 1 }
             if other.end(ofStep: others) == seat { others += 1 }
         }
-        return result
+    }
+
+    /// The stretches of these seats that have one amount.
+    func spans(of seats: Range<Int>) -> [PriceSpan] {
+        let first = words.partitionIndex { Self.seat($0) > seats.lowerBound } - 1
+        return words.indices[first...].prefix { Self.seat(words[$0]) < seats.upperBound }.map {
+            let all = Self.seat(words[$0])..<end(ofStep: $0)
+            return PriceSpan(seats: all.clamped(to: seats), amount: Self.amount(words[$0]))
+        }
     }
 
     private func end(ofStep index: Int) -> Int {

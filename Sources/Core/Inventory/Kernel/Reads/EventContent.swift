@@ -19,6 +19,10 @@ package final class EventContent: Sendable {
     let pricesBySeat: DefaultPrices?
     let typePrices: [TicketType.OwnPrices]
     let priceHistory: PriceHistory
+    /// Oldest first.
+    package let formerVenues: [FormerVenue]
+    /// Nil if the event has never had any.
+    package let categories: EventCategories?
     /// The whole lists of levels below 15, which apply to holds up to a number. Oldest first.
     private let formerPrices: [(lastHold: UInt64, prices: SeatPrices)]
     private let formerTypePrices: [(lastHold: UInt64, types: [TicketType.OwnPrices])]
@@ -26,8 +30,13 @@ package final class EventContent: Sendable {
     /// - Parameter before: the event until now. Parts that have not changed are reused.
     package init(
         event: CreateEvent, layout: Layout, createdAt: WallTime, terms: EventTerms? = nil,
-        cancelAt: WallTime? = nil, formerTypes: [FormerTypes] = [], before: EventContent? = nil
+        cancelAt: WallTime? = nil, formerTypes: [FormerTypes] = [],
+        formerVenues: [FormerVenue] = [], categoryIDs: [String] = [], before: EventContent? = nil
     ) {
+        self.formerVenues = formerVenues
+        categories =
+            before?.event == event
+            ? before?.categories : EventCategories(of: event, ids: categoryIDs, in: layout)
         self.cancelAt = cancelAt
         self.event = event
         self.layout = layout
@@ -63,17 +72,21 @@ package final class EventContent: Sendable {
     /// How many prices, categories and ticket types an answer with the event lists.
     package var partCount: Int {
         ticketTypes.reduce(event.prices.count) { $0 + 1 + $1.prices.count }
-            + (event.priceCategories?.count ?? 0)
+            + (categories?.all.reduce(0) { $0 + 1 + ($1.seats?.count ?? 0) } ?? 0)
     }
 
     /// A seat's price according to the event's lists. All other prices begin here.
     /// - Parameter typeIndex: an index in `ticketTypes`. If there is no such type, the event's
     ///   price applies.
     /// - Parameter number: the hold's number. The lists from its creation apply, unless its type is
-    ///   newer.
+    ///   newer, or the seat.
     package func price(of seat: SeatIndex, asType typeIndex: Int?, atHold number: UInt64 = .max)
         -> Int64
     {
+        var isNewSeat = firstHold(toKnow: seat, after: number) != nil
+        // A planted bug, which only the simulator can switch on.
+        plant(.newSeatAtFormerPrice) { isNewSeat = false }
+        let number = isNewSeat ? .max : number
         if let typeIndex, typePrices.indices.contains(typeIndex) {
             let own =
                 priceHistory.amount(of: seat, in: typePrices[typeIndex].id, atHold: number)

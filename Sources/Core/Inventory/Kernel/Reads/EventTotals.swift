@@ -1,6 +1,6 @@
 import Primitives
 
-// Sums an event's sales by section, so that a page needn't read its orders.
+// Sums an event's sales by section and category, so that a page needn't read its orders.
 //
 // The first read counts the event's orders, in short steps. From then on, each change of a counted
 // order corrects the sums, and a read only counts the orders that are new. So an event whose totals
@@ -19,6 +19,8 @@ package struct EventTotals: Sendable {
     package var orderCount = 0
     /// The sections with sold seats, in the layout's order.
     package var sections: [(id: String, sold: SoldSeats)] = []
+    /// The event's categories, and then the removed ones with sold seats.
+    package var categories: [(id: String, sold: SoldSeats)] = []
     /// Newest first.
     package var latestOrders: [OrderView] = []
     package init(event: EventContent) { self.event = event }
@@ -29,6 +31,7 @@ struct CountedSales: Sendable {
     fileprivate var orderCount = 0
     fileprivate var lastOrder = OrderIndex(number: 0)
     fileprivate var bySection: [Int: SoldSeats] = [:]
+    fileprivate var byCategory: [Int: SoldSeats] = [:]
 
     /// The most seats that one step counts.
     fileprivate static let seatsMax = 4_000
@@ -97,11 +100,17 @@ extension EventShard {
         else { return }
         let hold = orders[index].row.holdNumber
         let fares = ownFares(ofHold: hold)
+        let firstHold = holdTerms[forRules: hold]?.firstHold ?? hold
         for seat in orders[index].row.seats {
             let section = content.layout.section(of: seat)
             let price = content.fare(of: seat, atHold: hold, own: fares).amount
             events[event].sales?.bySection[section, default: SoldSeats()].count += factor
             events[event].sales?.bySection[section]?.revenue += Int64(factor) * price
+            guard let category = content.categoryNumber(of: seat, atHold: firstHold) else {
+                continue
+            }
+            events[event].sales?.byCategory[category, default: SoldSeats()].count += factor
+            events[event].sales?.byCategory[category]?.revenue += Int64(factor) * price
         }
     }
 
@@ -113,6 +122,13 @@ extension EventShard {
         totals.orderCount = sales.orderCount
         totals.sections = sales.bySection.filter { $0.value.count > 0 }.sorted { $0.key < $1.key }
             .map { (content.layout.sections[$0.key].id, $0.value) }
+        if let categories = content.categories {
+            let present = categories.all.compactMap { categories.number(of: $0.id).map { Int($0) } }
+            let removed = sales.byCategory.filter { $1.count > 0 && !present.contains($0) }.keys
+            totals.categories = (present + removed.sorted()).map {
+                (categories.ids[$0], sales.byCategory[$0] ?? SoldSeats())
+            }
+        }
         totals.latestOrders = events[index].orders.suffix(latest).reversed().map {
             view(ofOrder: $0)
         }

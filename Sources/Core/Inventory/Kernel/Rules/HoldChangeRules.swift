@@ -5,7 +5,7 @@ import Primitives
 /// kept for some buyers, as `SeatPools` explains.
 extension EventShard {
     /// Why a buyer can't change the hold. Nil while it is held.
-    private func refusal(toChange hold: HoldSlot, at now: WallTime) -> Refusal? {
+    func refusal(toChange hold: HoldSlot, at now: WallTime) -> Refusal? {
         var state = status(ofHold: hold, at: now)
         // A planted bug, which only the simulator can switch on.
         plant(.paidSeatsReleased) { if state == .booked { state = .held } }
@@ -146,7 +146,12 @@ extension EventShard {
         let row = holds.row(at: plan.slot)
         let index = row.eventIndex
         guard let content = events[index].content else { throw .notFound(.event) }
-        if content.isClosed(at: now, level),
+        let terms = holdTerms[forRules: row.number]
+        let givenBack = terms.map { $0.exchangedSeats.count + ($0.moveSource?.seats.count ?? 0) }
+        let movesGuests =
+            command.isByOrganizer == true
+            && content.allowsExchange(of: givenBack ?? 0, for: plan.seats.count)
+        if content.isClosed(at: now, level), !movesGuests,
             !content.staysOpen(isBySeller: command.isBySeller, level)
         {
             throw .saleClosed(content.status)

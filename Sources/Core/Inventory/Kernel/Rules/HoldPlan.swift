@@ -42,6 +42,11 @@ extension EventShard {
         var isClosed =
             content.isClosed(at: now, level)
             && !content.staysOpen(isBySeller: command.isBySeller, level)
+        if isClosed, let options = command.options, options.isByOrganizer == true {
+            isClosed = !content.allowsExchange(
+                of: options.exchange?.seats.count ?? options.move?.seats.count ?? 0,
+                for: options.pick.map { Int($0.quantity) } ?? command.seats.count)
+        }
         // A planted bug, which only the simulator can switch on.
         plant(.closedEventSold) { isClosed = false }
         if isClosed { throw .saleClosed(content.status) }
@@ -113,8 +118,9 @@ extension EventShard {
 
     /// Whether the command repeats the request that made the hold.
     func isRepeat(_ command: HoldSeats, of row: HoldRow) -> Bool {
-        // If the cluster chose the seats, they were not part of the request.
-        (command.options?.pick != nil || row.firstSeats == command.seats)
+        // If the cluster chose the seats or took them over, the request needn't have them.
+        (command.options?.pick != nil || command.options?.replaced != nil
+            || row.firstSeats == command.seats)
             && row.requestedTTLSeconds == command.ttlSeconds
             && (row.optionsDigest == command.options?.digest || hasIgnoredFares(row, of: command))
             && isPriced(row, as: command) && isAnnotated(row, as: command)

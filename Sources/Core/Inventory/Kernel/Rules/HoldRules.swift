@@ -31,6 +31,9 @@ extension EventShard {
 
         var plan = HoldPlan(command, key: key, ofEvent: index, content.event.ttl)
         do throws(Refusal) {
+            if plan.terms?.replaced != nil {
+                return .perform(try planReplacement(command, plan, content, at: now))
+            }
             try checkRequest(command, &plan, content, at: now)
             // `chooseSeats` returns false if the buyer has named the seats, which may be taken.
             if try !chooseSeats(for: command, &plan) {
@@ -56,6 +59,7 @@ extension EventShard {
             setSeat(seat, ofEvent: index, to: .held, claim: slot)
         }
         schedule(slot)
+        if let replaced = plan.terms?.replaced { endReplaced(replaced, by: slot, at: now) }
         advanceRevisions()
         return .hold(view(ofHold: slot, at: now), .first)
     }

@@ -11,13 +11,17 @@ struct SeatPools: Sendable {
         var free = 0
     }
 
+    /// The pool of seats that were taken out while they were held or sold. No hold has access to
+    /// it, so such a seat stays valid, and is blocked once it is free.
+    static let withdrawn = UInt8.max
+
     /// Each seat's pool number, or 0 for the public. Empty if no seat has ever left pool 0.
     private(set) var numbers: [UInt8] = []
     /// Indexed by pool number. Empty if no seat has ever left pool 0.
     private var counts: [Counts] = []
 
-    /// The free seats outside the public's pool.
-    var keptCount: Int { counts.dropFirst().reduce(0) { $0 + $1.free } }
+    /// The free seats that are kept for some buyers.
+    var keptCount: Int { counts.dropFirst().dropLast().reduce(0) { $0 + $1.free } }
 
     /// The number of the seat's pool, or 0 for the public.
     func number(of seat: SeatIndex) -> UInt8 {
@@ -42,6 +46,11 @@ struct SeatPools: Sendable {
         counts[Int(number)].seats += 1
         counts[Int(number)].free += change
         numbers[Int(seat.rawValue)] = number
+    }
+
+    /// The new seats are the public's.
+    mutating func addSeats(_ count: Int) {
+        if !numbers.isEmpty { numbers += repeatElement(0, count: count) }
     }
 
     /// Updates the counts when a seat is taken or given back.

@@ -110,7 +110,7 @@ struct EventShard: Rules, Sendable {
     ) -> Outcome? {
         switch command {
         case .createEvent(let command): decideCreation(command, scope).answer
-        case .amendEvent(let command): decideEventChange(command, at: now).answer
+        case .amendEvent(let command): decideEventChange(command, at: now, scope).answer
         case .setBlocked(let command): decideBlocking(command, at: now).answer
         case .feature(let command): dryRun(command, at: now)
         case .hold(let command): dryRun(command, at: now)
@@ -150,7 +150,9 @@ struct EventShard: Rules, Sendable {
         case .createEvent(let command):
             perform(decideCreation(command, scope)) { $0.performCreation(command, $1, at: now) }
         case .amendEvent(let command):
-            perform(decideEventChange(command, at: now)) { $0.performEventChange($1, at: now) }
+            perform(decideEventChange(command, at: now, scope)) {
+                $0.performEventChange($1, at: now)
+            }
         case .setBlocked(let command):
             perform(decideBlocking(command, at: now)) { $0.performBlocking(command, $1, at: now) }
         case .feature(let command): apply(command, at: now)

@@ -77,20 +77,33 @@ struct EventState: Sendable {
 
     /// Updates the part of the row that clients see.
     private mutating func describe(with layout: Layout) {
-        let before = content
+        let before = content?.layout === layout ? content : nil
         content = EventContent(
             event: row.content, layout: layout, createdAt: row.createdAt, terms: row.terms,
-            cancelAt: row.scheduledCancellation?.at, formerTypes: row.formerTypes, before: before)
+            cancelAt: row.scheduledCancellation?.at, formerTypes: row.formerTypes,
+            formerVenues: row.formerVenues, categoryIDs: row.categoryIDs, before: before)
+        if content?.categories?.numbers != before?.categories?.numbers { sales = nil }
         if stock != nil { repriceStock(after: before) }
         if Mutant.pickedByFormerPrices.isPlanted { return }
         vacancies.removeAll { $0.band != nil }
     }
 
     /// Called when the organizer has changed the event.
-    mutating func amend(_ new: EventRow) {
+    /// - Parameter grown: the layout of its new venue. Nil if it has none.
+    mutating func amend(_ new: EventRow, in grown: Layout? = nil) {
+        if grown != nil { addSeats(Int(new.seatCount - row.seatCount)) }
         row = new
         contentHash = RowHash.event(row) &+ RowHash.terms(row)
-        if let layout = content?.layout { describe(with: layout) }
+        if let layout = grown ?? content?.layout { describe(with: layout) }
+    }
+
+    private mutating func addSeats(_ count: Int) {
+        counts.available += count
+        states += repeatElement(.available, count: count)
+        versions += repeatElement(0, count: count)
+        claims += repeatElement(Self.noClaim, count: count)
+        pools.addSeats(count)
+        vacancies = []
     }
 
     var orderCount: Int { orders.count + unlistedOrderCount }

@@ -27,8 +27,11 @@ struct OptionTerms {
     var fares: [Fare] = []
     /// The annotations of the order whose seats are given back.
     var inherited: Annotations?
+    /// The hold whose seats are taken over.
+    let replaced: HoldID?
 
     init(_ options: HoldOptions) {
+        replaced = options.replaced
         digest = options.digest
         inherited = options.inherited
         moveSource = options.move
@@ -160,6 +163,7 @@ extension EventShard {
         view.annotations = row.annotations
         view.rebates = row.rebates
         view.firstIssue = row.firstIssue
+        view.firstHold = row.firstHold
         return view
     }
 }

@@ -73,8 +73,9 @@ package struct CreateEvent: Hashable, Sendable {
     /// The ids of the ticket types that only sellers may choose. Nil if there are none.
     package var sellersTypes: [String]?
     package var description, imageURL: String?
-    /// Nil if there are none.
+    /// Level 15 has these in place of `categories`. Both are nil if there are none.
     package var priceCategories: [PriceCategory]?
+    package var categories: [SeatCategory]?
     /// How far the venue's clocks were to be ahead of UTC at the start, when that start was set.
     /// It keeps the hour that was meant if the venue's zone, or that zone's rules, change later.
     package var utcOffsetSeconds: Int64?
@@ -103,10 +104,11 @@ package struct CreateEvent: Hashable, Sendable {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
         try visitor.added(2, "price_categories", &priceCategories, since: .v15)
         try visitor.added(3, "utc_offset_seconds", &utcOffsetSeconds, since: .v16)
+        try visitor.added(4, "categories", &categories, since: .v16)
     }
 }
 
-/// Takes free seats off sale, or puts blocked ones back. The seats change together or not at all.
+/// Takes seats off sale, or puts blocked ones back. The seats change together or not at all.
 package struct SetBlocked: Hashable, Sendable {
     /// The new state of the seats.
     package enum Target: UInt8, Sendable {
@@ -118,12 +120,22 @@ package struct SetBlocked: Hashable, Sendable {
     package var target: Target
     /// The allotment that blocked seats are kept for.
     package var allotment: String?
+    /// True if held and sold seats are marked, so that they become blocked once they are free.
+    package var includesTaken: Bool?
     package init(
-        event: EventID, seats: [SeatIndex], target: Target, allotment: String? = nil
+        event: EventID, seats: [SeatIndex], target: Target, allotment: String? = nil,
+        includesTaken: Bool = false
     ) {
+        self.includesTaken = includesTaken ? true : nil
         self.event = event
         self.seats = seats
         self.target = target
         self.allotment = allotment
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "include_taken", &includesTaken, since: .v16)
     }
 }

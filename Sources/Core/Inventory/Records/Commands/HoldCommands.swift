@@ -49,11 +49,17 @@ package struct HoldSeats: Hashable, Sendable {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
-        // A plain hold has no options, and returns before anything is copied.
-        guard case .present = _options, let former = options?.pick?.priceMin else { return }
-        var priceMin = former == 0 ? nil : former
-        try visitor.added(1, "price_min", &priceMin, since: .v15)
-        if let priceMin, priceMin != former { options?.pick?.priceMin = priceMin }
+        // A plain hold returns before anything is copied.
+        if case .present = _options {} else if !isAnnotated { return }
+        let former = options ?? HoldOptions()
+        var added = former
+        var priceMin = former.pick?.priceMin == 0 ? nil : former.pick?.priceMin
+        if former.pick != nil { try visitor.added(1, "price_min", &priceMin, since: .v15) }
+        added.pick?.priceMin = priceMin ?? 0
+        try visitor.added(2, "category", &added.category, since: .v16)
+        try visitor.added(3, "replaces", &added.replaced, since: .v16)
+        try visitor.added(4, "by_organizer", &added.isByOrganizer, since: .v16)
+        if added != former { options = added }
     }
 
     /// Whether `annotations` is set. Comparing it with nil would copy it.
@@ -90,6 +96,8 @@ package struct AmendHold: Hashable, Sendable {
     package var annotations: Annotations?
     /// Whether a seller makes the request. Sellers skip the waiting room.
     package var isBySeller = false
+    /// True if an organizer adds seats during a pause.
+    package var isByOrganizer: Bool?
     package init(
         hold: HoldID, extendSeconds: UInt32?, releaseSeats: [SeatIndex],
         addSeats: [SeatIndex] = [], seatsMax: UInt32 = 0, key: String?
@@ -100,5 +108,11 @@ package struct AmendHold: Hashable, Sendable {
         self.extendSeconds = extendSeconds
         self.releaseSeats = releaseSeats
         self.key = key
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "by_organizer", &isByOrganizer, since: .v16)
     }
 }

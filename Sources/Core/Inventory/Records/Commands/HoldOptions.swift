@@ -38,6 +38,12 @@ package struct HoldOptions: Hashable, Sendable {
     package var inherited: Annotations?
     /// The ticket type of each seat that is given back. Empty if none of them has one.
     package var exchangedTypes: [String] = []
+    /// The id of the category within which `pick` chooses.
+    package var category: String?
+    /// The hold whose seats the new hold takes over.
+    package var replaced: HoldID?
+    /// True if an organizer asks for an exchange during a pause.
+    package var isByOrganizer: Bool?
     package init(
         pick: SeatPick? = nil, allotment: AllotmentKey? = nil, exchange: SeatExchange? = nil
     ) {
@@ -51,7 +57,9 @@ package struct HoldOptions: Hashable, Sendable {
     /// left out and compared separately. Nil if the options have only those.
     var digest: UInt128? {
         let hasTypes = fares.contains { $0.type != nil }
-        if pick == nil, allotment == nil, exchange == nil, move == nil, !hasTypes { return nil }
+        if pick == nil, allotment == nil, exchange == nil, move == nil, replaced == nil, !hasTypes {
+            return nil
+        }
         return UInt128(hash(seed: 1)) << 64 | UInt128(hash(seed: 2))
     }
 
@@ -68,6 +76,8 @@ package struct HoldOptions: Hashable, Sendable {
             // Inverted, for the same reason.
             if pick.priceMin != 0 { hash.combine(UInt64(bitPattern: ~pick.priceMin)) }
         }
+        if let category { hash.combine(category) }
+        if let replaced { hash.combine(replaced.bits) }
         if let allotment {
             hash.combine(allotment.name)
             hash.combine(allotment.code ?? "")
@@ -93,6 +103,11 @@ package struct HoldOptions: Hashable, Sendable {
 package enum HoldOptionError: Hashable, Sendable {
     /// The position in the request's list of a section that the layout doesn't have.
     case unknownSection(Int)
+    case unknownCategory
+    /// The hold to replace has an order, or is an exchange or the offer for a wish.
+    case holdNotReplaceable
+    /// The request names other seats than the hold to replace has.
+    case seatsNotInHold
     case unknownAllotment
     case wrongCode
     /// The allotment has neither a code nor an opening time, so only sellers may hold its seats.

@@ -36,8 +36,9 @@ package struct RowTables: Sendable {
         var disagreements: [SeatChange] = []
 
         mutating func applySeatChanges(_ changes: RowChanges) {
-            for row in changes.events where images[row.number] == nil {
-                images[row.number] = Array(repeating: .initial, count: Int(row.seatCount))
+            for row in changes.events {
+                let added = Int(row.seatCount) - (images[row.number]?.count ?? 0)
+                images[row.number, default: []] += repeatElement(.initial, count: max(0, added))
             }
             for change in changes.seats {
                 let seat = Int(change.seat.rawValue)

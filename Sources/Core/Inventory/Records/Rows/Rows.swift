@@ -80,6 +80,10 @@ package struct EventRow: Hashable, Sendable {
     /// Nil until the event is changed at level 11 or later.
     package var dateHistory: DateHistory?
     package var endedPause: EndedPause?
+    /// Oldest first.
+    package var formerVenues: [FormerVenue] = []
+    /// The ids of all categories that the event has had. A category's number is its position.
+    package var categoryIDs: [String] = []
     /// The facts about the sale that its public certificates need.
     var record: SaleRecord?
     package init(
@@ -114,6 +118,8 @@ extension EventRow {
         try visitor.added("image_url", &content.imageURL, since: .v10)
         try visitor.added("date_history", &dateHistory, since: .v11)
         try visitor.added("ended_pause", &endedPause, since: .v12)
+        try visitor.added("former_venues", &formerVenues, since: .v16)
+        try visitor.added("category_ids", &categoryIDs, since: .v16)
         try content.visitAddedFields(&visitor)
     }
 }

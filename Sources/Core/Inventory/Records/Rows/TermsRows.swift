@@ -24,6 +24,8 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// order that was paid for.
     var firstIssue: UInt64?
     package var isReissue: Bool { firstIssue != nil }
+    /// For a reissue or a replaced hold: the number of the hold whose categories the seats keep.
+    package var firstHold: UInt64?
     package var fares: [Fare] = []
     /// Money that was given back for seats that stayed in the order.
     package var rebates: [Fare] = []
@@ -65,6 +67,7 @@ extension HoldTermsRow {
         try visitor.added("holder_erased", &isHolderErased, since: .v11)
         try visitor.added("former_holders", &formerHolders, since: .v12)
         try visitor.added("inherited_marks", &inheritedFingerprints, since: .v12)
+        try visitor.added("first_hold_no", &firstHold, since: .v16)
     }
 }
 

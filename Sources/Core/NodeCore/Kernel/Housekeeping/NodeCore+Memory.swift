@@ -118,6 +118,11 @@ extension NodeCore {
         if case .shard(_, .createEvent(let event)) = command.unattributed {
             bytes += (inventory.venue(event.venue)?.layout.seatCount ?? 0) * Self.bytesPerSeat
         }
+        if case .shard(_, .amendEvent(let change)) = command.unattributed, let id = change.venue {
+            let present = inventory.event(change.event)?.content.layout.seatCount ?? 0
+            let added = (inventory.venue(id)?.layout.seatCount ?? 0) - present
+            bytes += max(0, added) * Self.bytesPerSeat
+        }
         guard bytes > 0 else { return nil }
         guard memory.promised.bytes + bytes <= memory.ofCluster.spareBytes else {
             return .memoryFull

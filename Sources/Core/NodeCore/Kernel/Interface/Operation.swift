@@ -65,7 +65,8 @@ package indirect enum WriteOperation: Sendable {
     /// organizer has seen means something else in another one.
     case amendEvent(AmendEvent, seenIn: HistoryID? = nil)
     case setBlocked(
-        event: EventID, seats: [String], target: SetBlocked.Target, allotment: String? = nil)
+        event: EventID, seats: [String], target: SetBlocked.Target, allotment: String? = nil,
+        includesTaken: Bool = false)
     case feature(FeatureCommand)
     case hold(NewHold)
     case amendHold(HoldAmendment)
@@ -169,6 +170,7 @@ package struct HoldAmendment: Sendable {
     package var amounts: [String: Int64] = [:]
     package var annotations: Annotations?
     package var isBySeller = false
+    package var isByOrganizer = false
     package init(
         hold: HoldID, extendSeconds: UInt32?, releaseSeats: [String], addSeats: [String] = [],
         seatsMax: UInt32 = 0, key: String?

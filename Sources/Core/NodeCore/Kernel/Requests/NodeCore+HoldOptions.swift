@@ -13,11 +13,13 @@ package struct NewHoldOptions: Sendable {
     /// Asks the cluster to choose the seats. Its sections are still the names in `sections`.
     package var pick: SeatPick?
     package var sections: [String] = []
+    package var category: String?
+    package var replaced: HoldID?
     package var allotment: AllotmentKey?
     package var exchange: (order: OrderID, seats: [String])?
     /// Ticket types by seat.
     package var tickets: [String: String] = [:]
-    /// Whether the requester may exchange one user's seats for another user's.
+    /// Whether the requester is an organizer, who may exchange one user's seats for another user's.
     package var mayChangeHands = false
     package init() {}
 }
@@ -28,6 +30,11 @@ extension NodeCore {
         _ options: NewHoldOptions, of hold: NewHold, in layout: Layout
     ) throws(Unresolved) -> HoldOptions {
         var resolved = HoldOptions(pick: options.pick, allotment: options.allotment)
+        resolved.category = options.category
+        resolved.replaced = options.replaced
+        if let old = options.replaced, !isOurs(old) || old.shard != hold.event.shard {
+            throw Unresolved(.optionRefused(.holdNotReplaceable))
+        }
         // A fare is one seat's ticket type and price. If the event has ticket types, a seat's price
         // usually follows from its type. So a seller's own prices go into the fares, too, which
         // tells the rules to keep them.
@@ -42,6 +49,9 @@ extension NodeCore {
             resolved.pick?.sections.append(UInt32(section))
         }
         guard let exchange = options.exchange else { return resolved }
+        if options.mayChangeHands, mayMoveGuests(of: inventory.event(hold.event)?.content) {
+            resolved.isByOrganizer = true
+        }
         let oldEvent = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
         let isMove = oldEvent.map { $0.event.event != hold.event } ?? false
         // An order that wasn't found is left for the rules to refuse, if it is of the hold's shard.
@@ -70,6 +80,11 @@ extension NodeCore {
             throw Unresolved(answer: .unknownSeats(unknown.positions, .exchanged))
         }
         return resolved
+    }
+
+    /// Whether a command must say that it is an organizer's, because the sale is paused.
+    func mayMoveGuests(of event: EventContent?) -> Bool {
+        members.featureLevel.exchangesInPauses && event?.status == .paused
     }
 
     /// The price of each seat: the seller's price, or else the event's. A repeated request gets the

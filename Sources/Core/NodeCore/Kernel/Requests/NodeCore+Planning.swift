@@ -42,10 +42,12 @@ extension NodeCore {
         case .amendEvent(_, let history?) where history != inventory.history:
             .refuse(.eventInvalid(.otherHistory))
         case .amendEvent(let change, _): planChange(change)
-        case .setBlocked(let event, let seats, let target, let allotment):
+        case .setBlocked(let event, let seats, let target, let allotment, let includesTaken):
             plan(event, seats) {
                 .setBlocked(
-                    SetBlocked(event: event, seats: $0, target: target, allotment: allotment))
+                    SetBlocked(
+                        event: event, seats: $0, target: target, allotment: allotment,
+                        includesTaken: includesTaken))
             }
         case .feature(.wishes(.make(let wish))): plan(wish)
         case .feature(.allotments(let change)):
@@ -224,6 +226,9 @@ extension NodeCore {
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
             command.isBySeller = amendment.isBySeller
+            if amendment.isByOrganizer, !added.isEmpty, mayMoveGuests(of: hold.event.content) {
+                command.isByOrganizer = true
+            }
             command.annotations = amendment.annotations
             do throws(Unresolved) {
                 command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)

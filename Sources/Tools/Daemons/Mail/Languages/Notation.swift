@@ -1,6 +1,7 @@
 import CommandSupport
 import Primitives
-import SystemIO
+
+import struct SystemIO.LocalTime
 
 /// How a language writes times and money in the mail to buyers. The web pages get their formats
 /// from the browser, whose rules are those of Unicode's CLDR. try_letters.py checks that the mail

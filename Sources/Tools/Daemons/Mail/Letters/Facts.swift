@@ -1,7 +1,8 @@
 import CommandSupport
 import Inventory
 import Primitives
-import SystemIO
+
+import struct SystemIO.LocalTime
 
 /// Everything that the mail daemon has read from the cluster to write one letter. `FactsReader`
 /// collects the facts for a job (a letter that is due), and `LetterWriter` turns them into the

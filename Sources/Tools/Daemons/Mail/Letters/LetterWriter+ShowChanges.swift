@@ -1,6 +1,7 @@
 import Inventory
 import Primitives
-import SystemIO
+
+import struct SystemIO.LocalTime
 
 // The letters about a show's new time or venue. A job only says that these may have changed. The
 // letter compares the show as it is now with what its reader was last told (`KnownStart`). So

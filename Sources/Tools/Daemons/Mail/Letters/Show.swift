@@ -1,7 +1,8 @@
 import CommandSupport
 import Inventory
 import Primitives
-import SystemIO
+
+import struct SystemIO.LocalTime
 
 /// An event with its venue and its seller, as the mail to buyers describes it.
 struct Show {
