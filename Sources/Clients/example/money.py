@@ -2,9 +2,11 @@
 
 from contextlib import suppress
 from typing import Literal
+from uuid import NAMESPACE_URL, uuid5
 
+import basket
 import stripe
-from holdfast import Client, Order, OwedRefund, Problem
+from holdfast import Client, Order, OwedRefund, Problem, group_of
 
 # Holdfast counts in the minor units of ISO 4217, which gives all other currencies two decimals.
 DECIMALS = {0: "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF",
@@ -24,20 +26,16 @@ def price(amount: int, currency: str) -> str:
     return f"{amount / 10 ** decimals:.{decimals}f} {currency}"
 
 
-def lock_seats(cashier: Client, hold_id: str, amount: int | None, attempt: int = 1) -> Order:
-    """A repetition gets the same payment. If that has failed, the next key begins a new one."""
-    try:
-        return cashier.buy(
-            hold_id, key=f"{hold_id}-{attempt}", paying={"seconds": 900}, expected_amount=amount)
-    except Problem as problem:
-        if problem.code != "payment_declined":
-            raise
-    return lock_seats(cashier, hold_id, amount, attempt + 1)
+def payment_of(order: Order) -> str:
+    return order["payment"]["payment_id"] if order["payment"] else ""
 
 
-def describe(order: Order) -> dict[str, str]:
-    """The charge's metadata. After a restore, the repair books a lost order from it."""
-    metadata = {"payment_id": order["payment_id"]}
+def describe(orders: list[Order]) -> dict[str, str]:
+    """The charge's metadata. After a restore, the repair books a single lost order from it."""
+    if orders[1:]:
+        return {payment_of(order): str(order["amount"]) for order in orders}
+    [order] = orders
+    metadata = {"payment_id": payment_of(order)}
     seats = " ".join(order["seat_ids"])
     # Stripe takes 500 characters for a value. An exchange isn't a plain purchase of its seats.
     if len(seats) <= 500 and not order.get("exchange"):
@@ -45,69 +43,92 @@ def describe(order: Order) -> dict[str, str]:
     return metadata
 
 
-def open_page(order: Order, shop_url: str) -> stripe.checkout.Session:
+def open_page(orders: list[Order], shop_url: str, checkout: str,
+              form_key: str) -> stripe.checkout.Session:
     """A repetition gets the same page."""
-    if order["currency"] in OTHER_UNITS:
-        raise ValueError(f"This shop doesn't convert {order['currency']} to Stripe's units")
+    first = orders[0]
+    if first["currency"] in OTHER_UNITS:
+        raise ValueError(f"This shop doesn't convert {first['currency']} to Stripe's units")
+    # Holdfast spreads a dispute over a charge's payments only within one group.
+    if len({(order["currency"], group_of(order["order_id"])) for order in orders}) > 1:
+        raise ValueError("A basket must have one currency and one group")
+    # A pay-later order keeps its payment, so only the form tells a new attempt from the last.
+    names = [payment_of(one) + form_key * basket.is_pay_later(one) for one in orders]
     return stripe.checkout.Session.create(
-        mode="payment", success_url=f"{shop_url}/orders/{order['order_id']}/paid",
-        cancel_url=f"{shop_url}/holds/{order['hold_id']}",
+        mode="payment", success_url=f"{shop_url}/orders/{first['order_id']}/paid",
+        cancel_url=shop_url + checkout,
         line_items=[{"quantity": 1, "price_data": {
             "unit_amount": order["amount"], "currency": order["currency"].lower(),
-            "product_data": {"name": ", ".join(order["seat_ids"])}}}],
+            "product_data": {"name": ", ".join(order["seat_ids"])}}} for order in orders],
         # An account may have these on by default. Stripe would then refuse the page, or add tax.
         managed_payments={"enabled": False}, automatic_tax={"enabled": False},
-        payment_intent_data={"metadata": describe(order)},
-        client_reference_id=order["order_id"], idempotency_key=order["payment_id"])
+        payment_intent_data={"metadata": describe(orders)},
+        metadata={payment_of(order): order["order_id"] for order in orders},
+        idempotency_key=uuid5(NAMESPACE_URL, " ".join(names)).hex)
 
 
-def has_lock(cashier: Client, order_id: str, payment_id: str) -> bool:
-    """Whether the seats still wait for this payment. After a restore, the order may be unknown."""
-    try:
-        payment = cashier.order(order_id)["payment"]
-    except Problem as problem:
-        if problem.status != 404:
-            raise
-        return False
-    return bool(payment and payment["payment_id"] == payment_id and payment["status"] == "pending")
+def payments_of_page(page_id: str) -> set[str]:
+    metadata = stripe.checkout.Session.retrieve(page_id).metadata
+    return set(metadata.to_dict() if metadata else ())
 
 
-def check_page(cashier: Client, page_id: str, payment_id: str, must_close: bool) -> bool:
-    """Reports what has become of a page, and returns whether you can forget it."""
+def waiting_orders(cashier: Client, page: stripe.checkout.Session) -> list[Order]:
+    """The orders that still wait for this page's payments. A restore may have lost some."""
+    orders = []
+    for payment_id, order_id in (page.metadata.to_dict() if page.metadata else {}).items():
+        try:
+            order = cashier.order(order_id)
+        except Problem as problem:
+            if problem.status != 404:
+                raise
+            continue
+        if order["status"] == "pending" and payment_of(order) == payment_id:
+            orders.append(order)
+    return orders
+
+
+def check_page(cashier: Client, page_id: str, must_close: bool) -> Literal["open", "debit", "over"]:
+    """Reports what has become of a page. Once it is over, you can forget it."""
     page = stripe.checkout.Session.retrieve(page_id)
-    is_locked = has_lock(cashier, str(page.client_reference_id), payment_id)
-    if page.status == "open" and (must_close or not is_locked):
+    waiting = [] if page.payment_status == "paid" else waiting_orders(cashier, page)
+    is_whole = page.metadata and len(waiting) == len(page.metadata.to_dict())
+    if page.status == "open" and (must_close or not is_whole):
         with suppress(stripe.InvalidRequestError):  # The buyer may have just paid.
             page.expire()
         page = stripe.checkout.Session.retrieve(page_id)
     if page.payment_status == "paid":
         report_charge(cashier, str(page.payment_intent))
-    elif page.status == "expired" and is_locked:
-        cashier.report_payment(payment_id, "failed")
-    else:
-        return not is_locked
-    return True
+    elif page.status == "expired":
+        basket.unlock_all(cashier, waiting)
+    elif page.status == "open":
+        return "open"
+    elif any(not basket.is_pay_later(order) for order in waiting):
+        return "debit"
+    return "over"
 
 
-def find_payment(cashier: Client, intent_id: str) -> str:
-    """After a restore, the repair gives a lost payment a new id. Empty if there is none."""
-    orders = cashier.read_all(f"/orders/search?q={intent_id}")
-    payments = [payment for order in orders for payment in order["payments"]]
-    return next((one["payment_id"] for one in payments if one.get("reference") == intent_id), "")
+def report_money(cashier: Client, intent: stripe.PaymentIntent) -> str:
+    """Returns a payment that has the charge. Empty if the charge isn't this shop's."""
+    metadata = intent.metadata.to_dict()
+    if amounts := {name: int(text) for name, text in metadata.items() if name.startswith("pay_")}:
+        return min(basket.report_all(cashier, intent.id, amounts), default="")
+    if payment_id := str(metadata.get("payment_id", "")):
+        try:
+            cashier.report_payment(payment_id, "succeeded", intent.id, method="stripe",
+                                   expected_amount=intent.amount_received, refund_if_unused=True)
+        except Problem as problem:
+            # After a restore, the repair gives a lost payment a new id.
+            if problem.status != 404 or not (found := basket.orders_of(cashier, intent.id)):
+                raise
+            return min(found)
+    return payment_id
 
 
 def report_charge(cashier: Client, intent_id: str) -> None:
     """Reports the charge as it is now, so notices may come late, twice or out of order."""
     intent = stripe.PaymentIntent.retrieve(intent_id)
-    if intent.status != "succeeded" or "payment_id" not in intent.metadata:
+    if intent.status != "succeeded" or not (payment_id := report_money(cashier, intent)):
         return
-    payment_id = intent.metadata["payment_id"]
-    try:
-        cashier.report_payment(payment_id, "succeeded", intent_id, method="stripe",
-                               expected_amount=intent.amount_received, refund_if_unused=True)
-    except Problem as problem:
-        if problem.status != 404 or not (payment_id := find_payment(cashier, intent_id)):
-            raise
     for dispute in stripe.Dispute.list(payment_intent=intent_id).auto_paging_iter():
         outcome = dispute.status
         if outcome in ("warning_needs_response", "warning_under_review"):
@@ -116,9 +137,12 @@ def report_charge(cashier: Client, intent_id: str) -> None:
             outcome = dispute["payment_method_details"]["card"]["case_type"]
         status = DISPUTE_STATUS.get(outcome, "open")
         cashier.report_dispute(payment_id, status, dispute.id, dispute.amount, intent_id)
-    for refund in stripe.Refund.list(payment_intent=intent_id).auto_paging_iter():
-        if refund_id := getattr(refund.metadata, "refund_id", None):
-            cashier.report_payout(refund_id, PAYOUT_STATUS.get(refund.status, "pending"), refund_id)
+
+
+def report_refund(cashier: Client, stripes_id: str) -> None:
+    refund = stripe.Refund.retrieve(stripes_id)
+    if refund_id := getattr(refund.metadata, "refund_id", None):
+        cashier.report_payout(refund_id, PAYOUT_STATUS.get(refund.status, "pending"), refund_id)
 
 
 def pay_refund(cashier: Client, owed: OwedRefund) -> None:
@@ -132,7 +156,10 @@ def pay_refund(cashier: Client, owed: OwedRefund) -> None:
     if payout["status"] != "pending":
         return
     own = [one for one in refunds if getattr(one.metadata, "refund_id", None) == refund_id]
-    refunded = sum(one.amount for one in refunds if PAYOUT_STATUS.get(one.status) != "failed")
+    # The charge may have paid for other dates too, and their refunds aren't this payment's.
+    others = basket.orders_of(cashier, intent_id).keys() - {owed["payment_id"]} if refunds else ()
+    refunded = sum(one.amount for one in refunds if PAYOUT_STATUS.get(one.status) != "failed"
+                   and getattr(one.metadata, "payment_id", None) not in others)
     if own:
         status = own[0].status
     elif refunded > payout["other_payouts"]:  # Somebody has refunded in Stripe's dashboard.
@@ -141,7 +168,8 @@ def pay_refund(cashier: Client, owed: OwedRefund) -> None:
         try:
             status = stripe.Refund.create(
                 payment_intent=intent_id, amount=payout["amount"],
-                metadata={"refund_id": refund_id}, idempotency_key=refund_id).status
+                metadata={"refund_id": refund_id, "payment_id": owed["payment_id"]},
+                idempotency_key=refund_id).status
         except (stripe.InvalidRequestError, stripe.CardError):  # Other errors leave it pending.
             status = "failed"
     cashier.report_payout(refund_id, PAYOUT_STATUS.get(status, "pending"), refund_id)

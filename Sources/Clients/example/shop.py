@@ -11,6 +11,7 @@ from pathlib import Path
 from time import time
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
+import basket
 import holdfast
 import money
 import stripe
@@ -20,7 +21,8 @@ from flask.typing import ResponseReturnValue as Response
 FOLDER = Path(os.environ["SHOP_FOLDER"])
 NODES = os.environ["SHOP_NODES"].split()
 SHOP_URL = os.environ["SHOP_URL"]
-SEATS_MAX = 6
+SEATS_MAX, DATES_MAX = 6, 30
+PAGE_SECONDS = 900
 JOB_PAUSE_SECONDS = 60
 # Stripe's page closes this long before the lock ends, so that the job has time to report it.
 CLOSING_MARGIN_SECONDS = 3 * JOB_PAUSE_SECONDS
@@ -51,8 +53,9 @@ def sql(query: str, *values: object) -> list[sqlite3.Row]:
 sql("CREATE TABLE IF NOT EXISTS hooks (id PRIMARY KEY, body)")
 sql("CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
 sql("CREATE TABLE IF NOT EXISTS guests (id PRIMARY KEY, user_id)")
-# The job asks Stripe about these pages, and doesn't ask about these refunds.
+# The job asks Stripe about these pages, but not about these debits and refunds.
 sql("CREATE TABLE IF NOT EXISTS pages (id PRIMARY KEY, order_id, payment_id, closes_at)")
+sql("CREATE TABLE IF NOT EXISTS debits (id PRIMARY KEY)")
 sql("CREATE TABLE IF NOT EXISTS pending_refunds (id PRIMARY KEY)")
 client = holdfast.Client(NODES, secret("shop-key"))
 cashier = holdfast.Client(NODES, secret("seller-key"))
@@ -82,12 +85,16 @@ def is_final(error: Exception) -> bool:
 
 def follow_page(page: sqlite3.Row, must_close: bool = False) -> None:
     try:
-        if not money.check_page(cashier, page["id"], page["payment_id"], must_close):
+        state = money.check_page(cashier, page["id"], must_close)
+        if state == "debit":
+            sql("INSERT OR IGNORE INTO debits VALUES (?)", page["id"])
+        if state != "over":
             return
     except (holdfast.Problem, stripe.InvalidRequestError) as error:
         if isinstance(error, holdfast.Problem) and not is_final(error):
             raise
         app.logger.error("Could not report %s: %s", page["id"], error)
+    sql("DELETE FROM debits WHERE id = ?", page["id"])
     sql("DELETE FROM pages WHERE id = ?", page["id"])
 
 
@@ -103,9 +110,11 @@ def follow_refund(owed: holdfast.OwedRefund) -> None:
 
 def run_job() -> None:
     """Any number of servers may run this at once."""
-    for page in sql("SELECT * FROM pages ORDER BY closes_at"):
+    # A debit takes days, and a notice announces its end.
+    query = "SELECT * FROM pages WHERE id NOT IN debits OR closes_at <= ? ORDER BY closes_at"
+    for page in sql(query, now := time()):
         with logging_errors():
-            follow_page(page, must_close=time() >= page["closes_at"])
+            follow_page(page, must_close=now >= page["closes_at"])
     next_run_at = time() + JOB_PAUSE_SECONDS
     for owed in cashier.owed_refunds():
         with logging_errors():
@@ -197,7 +206,38 @@ def own_ids() -> list[str]:
 def show_home() -> Response:
     query = "SELECT id, number, status FROM orders WHERE user_id = ?"
     orders = [order for user_id in own_ids() for order in sql(query, user_id)]
-    return render_template("home.html", events=client.read_all("/events"), orders=orders)
+    unpaid = [order["hold_id"] for order in client.user_orders(session["user_id"])
+              if order["status"] == "pending" and basket.is_pay_later(order)]
+    return render_template("home.html", events=client.read_all("/events"), orders=orders,
+                           unpaid=unpaid[:DATES_MAX], held=open_holds())
+
+
+def open_holds() -> list[str]:
+    """The holds that this browser has made for single shows, and can still pay for."""
+    held = []
+    for hold_id in session.get("holds", []):
+        with suppress(holdfast.Problem):
+            held += [hold_id] * (client.read_hold(hold_id)["status"] == "held")
+    session["holds"] = held
+    return held
+
+
+@app.get("/season")
+def suggest_season() -> Response:
+    event_ids, quantity = request.args.getlist("event"), request.args.get("quantity", 0, int)
+    if not (0 < len(event_ids) <= DATES_MAX and 0 < quantity <= SEATS_MAX):
+        abort(400)
+    seat_ids = cashier.suggest_seats(event_ids, quantity)
+    return render_template("season.html", event_ids=event_ids, seat_ids=seat_ids)
+
+
+@app.post("/season")
+def hold_season() -> Response:
+    event_ids, seat_ids = sorted({*request.form.getlist("event")}), request.form.getlist("seat")
+    if not (0 < len(event_ids) <= DATES_MAX and 0 < len(seat_ids) <= SEATS_MAX):
+        abort(400)
+    holds = basket.hold_season(client, event_ids, seat_ids, session["user_id"], key_of_form())
+    return redirect("/holds/" + ",".join(hold["hold_id"] for hold in holds))
 
 
 @app.get("/events/<event_id>/holds")
@@ -231,6 +271,7 @@ def hold_seats(event_id: str) -> Response:
             raise
         flash("You have already reserved some of these seats.")
         return redirect(request.path)
+    session["holds"] = [*session.get("holds", []), hold["hold_id"]][-DATES_MAX:]
     return redirect(f"/holds/{hold['hold_id']}")
 
 
@@ -239,41 +280,72 @@ def require_owner(record: holdfast.Hold | holdfast.Order) -> None:
         abort(404)
 
 
-@app.get("/holds/<hold_id>")
-def show_checkout(hold_id: str) -> Response:
-    require_owner(hold := client.read_hold(hold_id))
-    if hold["status"] == "booked":
-        return redirect(f"/orders/{hold['order_id']}")
-    return render_template("checkout.html", hold=hold)
+def own_basket(hold_ids: str) -> list[holdfast.Hold]:
+    """A checkout's address has the ids of its holds, with commas between them."""
+    if len(ids := dict.fromkeys(hold_ids.split(","))) > DATES_MAX:
+        abort(404)
+    holds = [cashier.read_hold(hold_id) for hold_id in ids]
+    for hold in holds:
+        require_owner(hold)
+    return holds
 
 
-@app.post("/holds/<hold_id>")
-def pay(hold_id: str) -> Response:
-    require_owner(client.read_hold(hold_id))
-    order = money.lock_seats(cashier, hold_id, request.form.get("amount", type=int))
-    if order["status"] != "pending":
-        return redirect(f"/orders/{order['order_id']}", 303)
-    try:
-        page = money.open_page(order, SHOP_URL)
-    except (ValueError, stripe.InvalidRequestError) as error:
-        app.logger.error("Could not charge %s: %s", order["payment_id"], error)
-        cashier.report_payment(order["payment_id"], "failed")
-        flash("Sorry, we can't take this amount online. Please ask the box office.")
+@app.get("/holds/<hold_ids>")
+def show_checkout(hold_ids: str) -> Response:
+    holds = own_basket(hold_ids)
+    if booked := [hold for hold in holds if hold["status"] == "booked"]:
+        return redirect(f"/orders/{booked[0]['order_id']}")
+    if not holds[1:]:
+        return render_template("checkout.html", hold=holds[0])
+    events = [client.event(hold["event_id"]) for hold in holds]
+    return render_template("basket.html", holds=holds, events=events)
+
+
+@app.post("/holds/<hold_ids>")
+def pay(hold_ids: str) -> Response:
+    holds, amounts = own_basket(hold_ids), request.form.getlist("amount", type=int)
+    if len(amounts) != len(holds):
+        abort(400)
+    locked = basket.lock_all(cashier, holds, amounts)
+    orders = [order for order in locked if order["amount"] > 0]
+    if not orders or any(order["status"] != "pending" for order in orders):
+        return redirect(f"/orders/{(orders or locked)[0]['order_id']}/paid", 303)
+    if [order["amount"] for order in locked] != amounts:  # Staff have changed a pay-later order.
+        flash(REFUSALS["amount_changed"])
         return redirect(request.path, 303)
-    closes_at = datetime.fromisoformat(str(order["pay_by"])).timestamp() - CLOSING_MARGIN_SECONDS
-    sql("INSERT OR IGNORE INTO pages VALUES (?, ?, ?, ?)",
-        page.id, order["order_id"], order["payment_id"], closes_at)
+    try:
+        page = money.open_page(orders, SHOP_URL, request.path, request.form.get("key", ""))
+    except (ValueError, stripe.InvalidRequestError, stripe.APIError) as error:
+        # Stripe repeats even a 500 for its key, so the next attempt needs new payments.
+        is_passing = isinstance(error, stripe.APIError)
+        if isinstance(error, stripe.APIError) and (error.http_status or 0) < 500:
+            raise
+        app.logger.error("Could not charge %s: %s", money.payment_of(orders[0]), error)
+        basket.unlock_all(cashier, orders)
+        flash("The payment couldn't begin. Please try again." if is_passing
+              else "Sorry, we can't take this amount online. Please ask the box office.")
+        return redirect(request.path, 303)
+    ends = [datetime.fromisoformat(str(order["pay_by"])).timestamp() - CLOSING_MARGIN_SECONDS
+            for order in orders if not basket.is_pay_later(order)]
+    sql("INSERT OR IGNORE INTO pages VALUES (?, ?, ?, ?)", page.id, orders[0]["order_id"],
+        money.payment_of(orders[0]), min(ends, default=time() + PAGE_SECONDS))
     return redirect(str(page.url), 303)
 
 
-def stop_payment(hold: holdfast.Hold) -> None:
-    """Unlocks the hold, unless the buyer has paid or a debit is under way."""
-    if hold["status"] != "payment_pending":
+def stop_payment(holds: list[holdfast.Hold]) -> None:
+    """Unlocks the holds, unless the buyer has paid or a debit is under way."""
+    locked = {hold["payment_id"] for hold in holds if hold["status"] == "payment_pending"}
+    if not locked:
         return
-    if pages := sql("SELECT * FROM pages WHERE payment_id = ?", hold["payment_id"]):
-        follow_page(pages[0], must_close=True)
-    else:
-        cashier.report_payment(hold["payment_id"], "failed")
+    orders = [order for order in cashier.user_orders(holds[0]["user_id"])
+              if order["status"] == "pending"]
+    # A page is stored with its first payment, which may be that of another hold of its basket.
+    for order in orders:
+        for page in sql("SELECT * FROM pages WHERE payment_id = ?", money.payment_of(order)):
+            if locked & (own := money.payments_of_page(page["id"])):
+                follow_page(page, must_close=True)
+                locked -= own
+    basket.unlock_all(cashier, [order for order in orders if money.payment_of(order) in locked])
 
 
 @app.post("/holds/<hold_id>/seats")
@@ -282,7 +354,7 @@ def change_seats(hold_id: str) -> Response:
     added, removed = request.form.getlist("seat"), request.form.getlist("remove")
     if not (added or removed) or len({*hold["seat_ids"], *added}) > SEATS_MAX:
         abort(400)
-    stop_payment(hold)
+    stop_payment([hold])
     if added:
         client.change(hold_id, key=key_of_form(), add_seat_ids=added)
     else:
@@ -290,13 +362,13 @@ def change_seats(hold_id: str) -> Response:
     return redirect(f"/holds/{hold_id}")
 
 
-@app.post("/holds/<hold_id>/release")
-def give_up(hold_id: str) -> Response:
-    require_owner(hold := cashier.read_hold(hold_id))
-    stop_payment(hold)
-    if client.read_hold(hold_id)["status"] != "expired":
-        client.release(hold_id)
-    return redirect(f"/events/{hold['event_id']}")
+@app.post("/holds/<hold_ids>/release")
+def give_up(hold_ids: str) -> Response:
+    stop_payment(holds := own_basket(hold_ids))
+    for hold in holds:
+        if client.read_hold(hold["hold_id"])["status"] != "expired":
+            client.release(hold["hold_id"])
+    return redirect("/" if holds[1:] else f"/events/{holds[0]['event_id']}")
 
 
 @app.get("/orders/<order_id>/paid")
@@ -332,10 +404,15 @@ def relay(notice: stripe.Event) -> bool:
     """Returns whether the notice is dealt with. If it isn't, Stripe must send it again."""
     subject = notice.data.object.to_dict()
     try:
-        if intent_id := subject.get("payment_intent"):
+        if subject.get("object") == "refund":
+            money.report_refund(cashier, subject["id"])
+        elif getattr(notice, "type", "") == "checkout.session.async_payment_failed":
+            page = stripe.checkout.Session.retrieve(subject["id"])
+            basket.unlock_all(cashier, money.waiting_orders(cashier, page))
+        elif intent_id := subject.get("payment_intent"):
             money.report_charge(cashier, intent_id)
     except (holdfast.HoldfastError, stripe.StripeError) as error:
-        app.logger.error("Could not report %s: %s", intent_id, error)
+        app.logger.error("Could not report %s: %s", subject.get("payment_intent"), error)
         return is_final(error)
     return True
 
@@ -363,6 +440,8 @@ def receive_webhook() -> Response:
 def explain_refusal(problem: holdfast.Problem) -> Response:
     app.logger.warning("Holdfast refused: %s", problem)
     flash(REFUSALS.get(problem.code, "Sorry, that didn't work."))
+    if request.path == "/season":
+        return redirect("/")
     if request.method == "POST":
         return redirect(request.path.removesuffix("/release").removesuffix("/seats"))
     return render_template("page.html"), problem.status

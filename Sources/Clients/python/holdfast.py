@@ -7,7 +7,7 @@
 Each call repeats its request, unchanged, until a node answers or the time is up. Save `key` before
 you make the call, so that you can make it again after `OutcomeUnknown` or a crash.
 
-In `async def`, use `AsyncClient`, and `await` the same calls.
+In `async def`, use `AsyncClient`, and `await` the same calls. It needs the package aiohttp.
 """
 
 import _socket
@@ -35,7 +35,6 @@ from collections.abc import (
     AsyncIterator,
     Awaitable,
     Callable,
-    Coroutine,
     Iterable,
     Iterator,
     Mapping,
@@ -43,7 +42,9 @@ from collections.abc import (
 )
 from dataclasses import dataclass
 from typing import (
+    TYPE_CHECKING,
     Any,
+    ClassVar,
     Concatenate,
     Literal,
     NamedTuple,
@@ -56,6 +57,11 @@ from typing import (
     cast,
 )
 from urllib.parse import parse_qsl, quote, urlsplit
+
+if TYPE_CHECKING:
+    import asyncio
+
+    import aiohttp
 
 ANSWER_SECONDS_MAX = 10.0
 PAUSE_SECONDS_MIN, PAUSE_SECONDS_MAX = 0.1, 2.0
@@ -72,6 +78,7 @@ _Result = TypeVar("_Result")
 _Arguments = ParamSpec("_Arguments")
 # Common firewalls block a request without one.
 _USER_AGENT = "holdfast-python"
+_SILENT, _LATE = "the node is silent", "no answer in time"
 _PENDING = "the payment provider hasn't answered yet"
 # After these, a new connection wouldn't help, and one for each retry would use up the shop's ports.
 _SHORTAGES = ("overloaded", "storage_full", "memory_full")
@@ -844,6 +851,17 @@ class Attendance(TypedDict):
 
 # End of the generated types.
 
+class SuggestionFields(TypedDict, total=False):
+    """The fields of a hold's `pick`."""
+
+    sections: list[str]
+    category: str
+    price_min: int
+    price_max: int
+    together: bool
+    accessible: bool | int
+
+
 class Webhook(TypedDict):
     id: str  # stays the same if the change arrives again
     type: str
@@ -928,14 +946,12 @@ class Clock:
         return _process().alarms.add(seconds, action)
 
 
-class Client:
-    """Threads can share a client. `timeout` is the seconds for one call with all its retries.
+class AsyncClient:
+    """`Client` for asyncio, which needs aiohttp. Tasks and event loops can share a client, and it
+    needs no closing.
 
-    Each address of a name in `nodes` counts as a node. All clients of a process share their
-    connections, so a new client costs next to nothing.
-
-    `api_key` may be a buyer's token. The logger `holdfast` gets each retry, and each warning of
-    the cluster. `strict` has no effect, because unknown and invalid fields are always refused.
+    A cancelled call closes its connection, and makes no further attempt. Its request may have
+    taken effect, as after `OutcomeUnknown`.
     """
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
@@ -948,65 +964,82 @@ class Client:
         self._api_key, self._timeout, self._clock = api_key, timeout, clock or Clock()
         self._silence = _Silence() if clock else _SHARED_SILENCE
         self._first = self._silence.soundest(self._origins)
+        self._io = self._make_io(clock)
+
+    def _make_io(self, clock: Clock | None) -> "_IO":
+        return _LoopIO(clock)
 
     # Before a hold
 
-    def begin_session(self) -> BuyerSession:
+    async def begin_session(self) -> BuyerSession:
         """Makes an anonymous user for an open sale. Its `token` can be a client's `api_key`."""
-        return cast(BuyerSession, self.call("POST", "/sessions", {}).json)
+        return cast(BuyerSession, await self._json("POST", "/sessions", {}))
 
-    def event(self, event_id: str) -> Event:
-        return cast(Event, self.call("GET", _path("events", event_id)).json)
+    async def event(self, event_id: str) -> Event:
+        return cast(Event, await self._json("GET", _path("events", event_id)))
 
-    def seat_map(self, event_id: str, *, include: Literal["availability"] | None = None,
-                 allotment: str | None = None, code: str | None = None) -> SeatMap:
+    async def seat_map(self, event_id: str, *, include: Literal["availability"] | None = None,
+                       allotment: str | None = None, code: str | None = None) -> SeatMap:
         path = _path("events", event_id, "seatmap", include=include, allotment=allotment, code=code)
-        return cast(SeatMap, self.call("GET", path).json)
+        return cast(SeatMap, await self._json("GET", path))
 
-    def waiting_room(self, event_id: str) -> WaitingRoom:
-        return cast(WaitingRoom, self.call("GET", _path("events", event_id, "queue")).json)
+    async def waiting_room(self, event_id: str) -> WaitingRoom:
+        return cast(WaitingRoom, await self._json("GET", _path("events", event_id, "queue")))
 
-    def join_queue(self, event_id: str, user_id: str | None = None) -> QueueTicket:
+    async def join_queue(self, event_id: str, user_id: str | None = None) -> QueueTicket:
         path = _path("events", event_id, "queue")
-        return cast(QueueTicket, self.call("POST", path, _given(user_id=user_id)).json)
+        return cast(QueueTicket, await self._json("POST", path, _given(user_id=user_id)))
 
-    def queue_ticket(self, event_id: str, ticket: str) -> QueueTicket:
-        return cast(QueueTicket, self.call("GET", _path("events", event_id, "queue", ticket)).json)
+    async def queue_ticket(self, event_id: str, ticket: str) -> QueueTicket:
+        path = _path("events", event_id, "queue", ticket)
+        return cast(QueueTicket, await self._json("GET", path))
+
+    async def suggest_seats(self, event_ids: Sequence[str], quantity: int,
+                            **pick: Unpack[SuggestionFields]) -> list[str]:
+        """The best seats that are free on all these dates. It holds nothing."""
+        fields = _given(event_ids=list(event_ids), quantity=quantity, **pick)
+        query = {name: ",".join(value) if isinstance(value, list) else
+                 value if isinstance(value, str) else json.dumps(value)
+                 for name, value in fields.items()}
+        group = group_of(query["event_ids"].partition(",")[0]) or None
+        answer = await self._json("GET", _path("seat-suggestions", **query), group=group)
+        return cast(list[str], answer["seat_ids"])
 
     # Holds
 
-    def hold(self, event_id: str, *, key: str, user_id: str | None = None,
-             **fields: Unpack[HoldFields]) -> Hold:
+    async def hold(self, event_id: str, *, key: str, user_id: str | None = None,
+                   **fields: Unpack[HoldFields]) -> Hold:
         """Holds all the seats, or none. `key` must be as hard to guess as a UUID.
 
         A client with a buyer's token needs no `user_id`.
         """
         body = {**fields, **_given(user_id=user_id), "client_reservation_id": key}
-        return cast(Hold, self.call("POST", _path("events", event_id, "reservations"), body).json)
+        return cast(Hold, await self._json("POST", _path("events", event_id, "reservations"), body))
 
-    def read_hold(self, hold_id: str) -> Hold:
-        return cast(Hold, self.call("GET", _path("reservations", hold_id)).json)
+    async def read_hold(self, hold_id: str) -> Hold:
+        return cast(Hold, await self._json("GET", _path("reservations", hold_id)))
 
-    def live_holds(self, event_id: str, user_id: str | None = None) -> list[Hold]:
+    async def live_holds(self, event_id: str, user_id: str | None = None) -> list[Hold]:
         """Without `user_id`, a token gets its user's holds, and an organizer gets everybody's."""
         path = _path("events", event_id, "reservations", user_id=user_id)
-        return cast(list[Hold], self.read_all(path))
+        return cast(list[Hold], await self.read_all(path))
 
-    def change(self, hold_id: str, *, key: str, **fields: Unpack[ChangeFields]) -> Hold:
+    async def change(self, hold_id: str, *, key: str, **fields: Unpack[ChangeFields]) -> Hold:
         """Extends a hold, or changes its seats or fields. Each change needs its own key."""
-        return cast(Hold, self.call("PATCH", _path("reservations", hold_id), fields, key=key).json)
+        path = _path("reservations", hold_id)
+        return cast(Hold, await self._json("PATCH", path, fields, key=key))
 
-    def release(self, hold_id: str) -> None:
-        self.call("DELETE", _path("reservations", hold_id))
+    async def release(self, hold_id: str) -> None:
+        await self.call("DELETE", _path("reservations", hold_id))
 
     # Payments
 
-    def payment_form(self, event_id: str) -> PaymentForm:
+    async def payment_form(self, event_id: str) -> PaymentForm:
         """What your page needs to show the provider's form for this event."""
         group = group_of(event_id) or None
-        return cast(PaymentForm, self.call("GET", "/payment-form", group=group).json)
+        return cast(PaymentForm, await self._json("GET", "/payment-form", group=group))
 
-    def buy(self, hold_id: str, *, key: str, **fields: Unpack[PaymentFields]) -> Order:
+    async def buy(self, hold_id: str, *, key: str, **fields: Unpack[PaymentFields]) -> Order:
         """Pays for a hold, and waits for the provider. Check the order's `status`.
 
         It is `pending` if the buyer must follow an `action`, after `paying`, or if the time is up.
@@ -1018,23 +1051,23 @@ class Client:
         path, body = _path("reservations", hold_id, "commit"), {**fields, "idempotency_key": key}
         end, request_id = self._clock.now() + self._timeout, _new_request_id()
         headers = {"x-request-id": request_id}
-        answer = self._repeat("POST", path, body, headers, end)
+        answer = await self._repeat("POST", path, body, headers, end)
         while answer.status == 202 and "action" not in answer.json and "paying" not in fields:
             pause = answer.retry_after or 1
             if self._clock.now() + pause >= end:
                 break
             _log_retry(logging.WARNING, "POST", path, request_id, _PENDING, pause)
-            self._clock.sleep(pause)
+            await self._io.sleep(pause)
             try:
-                answer = self._repeat("POST", path, body, headers, end)
+                answer = await self._repeat("POST", path, body, headers, end)
             except (Unavailable, OutcomeUnknown):
                 break  # The payment has begun, so "nothing was done" would be wrong.
         return cast(Order, answer.json)
 
-    def report_payment(self, payment_id: str, status: Literal["succeeded", "failed"],
-                       reference: str | None = None, method: str | None = None,
-                       expected_amount: int | None = None, *,
-                       refund_if_unused: bool = False) -> Order:
+    async def report_payment(self, payment_id: str, status: Literal["succeeded", "failed"],
+                             reference: str | None = None, method: str | None = None,
+                             expected_amount: int | None = None, *,
+                             refund_if_unused: bool = False) -> Order:
         """Ends a payment that you began with `buy(..., paying={...})`.
 
         With `refund_if_unused`, money that comes too late or twice is recorded, and its refund
@@ -1042,139 +1075,143 @@ class Client:
         """
         body = _given(status=status, reference=reference, method=method,
                       expected_amount=expected_amount, refund_if_unused=refund_if_unused or None)
-        return cast(Order, self.call("POST", _path("payments", payment_id), body).json)
+        return cast(Order, await self._json("POST", _path("payments", payment_id), body))
 
-    def report_refund(self, refund_id: str, reference: str | None = None,
-                      method: str | None = None, expected_amount: int | None = None) -> None:
+    async def report_refund(self, refund_id: str, reference: str | None = None,
+                            method: str | None = None, expected_amount: int | None = None) -> None:
         """Records a payout. Make it afterwards, unless this call is refused."""
-        self.call("POST", _path("payments", refund_id, "refunded"),
+        await self.call("POST", _path("payments", refund_id, "refunded"),
                   _given(reference=reference, method=method, expected_amount=expected_amount))
 
-    def report_payout(self, refund_id: str, status: Literal["pending", "succeeded", "failed"],
-                      reference: str, method: str | None = None,
-                      expected_amount: int | None = None) -> PayoutState:
+    async def report_payout(self, refund_id: str, status: Literal["pending", "succeeded", "failed"],
+                            reference: str, method: str | None = None,
+                            expected_amount: int | None = None) -> PayoutState:
         """Report `pending` first, and ask your provider only if the answer is `pending` too."""
         body = _given(status=status, reference=reference, method=method,
                       expected_amount=expected_amount)
         path = _path("payments", refund_id, "payout")
-        return cast(PayoutState, self.call("POST", path, body).json)
+        return cast(PayoutState, await self._json("POST", path, body))
 
-    def report_dispute(self, payment_id: str, status: Literal["open", "won", "lost"],
-                       reference: str, amount: int, payment_reference: str | None = None) -> None:
+    async def report_dispute(self, payment_id: str, status: Literal["open", "won", "lost"],
+                             reference: str, amount: int,
+                             payment_reference: str | None = None) -> None:
         """Records a chargeback. `reference` names the dispute, `payment_reference` its charge."""
         body = _given(status=status, reference=reference, amount=amount,
                       payment_reference=payment_reference)
-        self.call("POST", _path("payments", payment_id, "disputes"), body)
+        await self.call("POST", _path("payments", payment_id, "disputes"), body)
 
-    def ledger(self, start: str | None = None, end: str | None = None) -> list[LedgerEntry]:
+    async def ledger(self, start: str | None = None, end: str | None = None) -> list[LedgerEntry]:
         """The movements of money in all groups, from `start` until before `end` (RFC 3339)."""
-        return cast(list[LedgerEntry], self.read_all(_path("ledger", **{"from": start, "to": end})))
+        path = _path("ledger", **{"from": start, "to": end})
+        return cast(list[LedgerEntry], await self.read_all(path))
 
-    def owed_refunds(self) -> list[OwedRefund]:
-        return cast(list[OwedRefund], self.read_all("/ledger/owed"))
+    async def owed_refunds(self) -> list[OwedRefund]:
+        return cast(list[OwedRefund], await self.read_all("/ledger/owed"))
 
     # Orders
 
-    def order(self, order_id: str) -> Order:
-        return cast(Order, self.call("GET", _path("orders", order_id)).json)
+    async def order(self, order_id: str) -> Order:
+        return cast(Order, await self._json("GET", _path("orders", order_id)))
 
-    def event_orders(self, event_id: str, *, status: str | None = None,
-                     q: str | None = None) -> list[Order]:
+    async def event_orders(self, event_id: str, *, status: str | None = None,
+                           q: str | None = None) -> list[Order]:
         path = _path("events", event_id, "orders", status=status, q=q)
-        return cast(list[Order], self.read_all(path))
+        return cast(list[Order], await self.read_all(path))
 
-    def user_orders(self, user_id: str) -> list[Order]:
-        return cast(list[Order], self.read_all(_path("users", user_id, "orders")))
+    async def user_orders(self, user_id: str) -> list[Order]:
+        return cast(list[Order], await self.read_all(_path("users", user_id, "orders")))
 
-    def change_order(self, order_id: str, **fields: Unpack[OrderFields]) -> Order:
-        return cast(Order, self.call("PATCH", _path("orders", order_id), fields).json)
+    async def change_order(self, order_id: str, **fields: Unpack[OrderFields]) -> Order:
+        return cast(Order, await self._json("PATCH", _path("orders", order_id), fields))
 
-    def cancel(self, order_id: str, seat_ids: list[str] | None = None,
-               refund: int | None = None) -> Order:
+    async def cancel(self, order_id: str, seat_ids: list[str] | None = None,
+                     refund: int | None = None) -> Order:
         """Cancels an order, or only some of its seats. Refunds their price, or else `refund`."""
         body = _given(seat_ids=seat_ids, refund=refund)
-        return cast(Order, self.call("POST", _path("orders", order_id, "cancel"), body).json)
+        return cast(Order, await self._json("POST", _path("orders", order_id, "cancel"), body))
 
-    def refund(self, order_id: str, *, key: str, amount: int,
-               payment_id: str | None = None, paid: PaidRefund | None = None) -> Order:
+    async def refund(self, order_id: str, *, key: str, amount: int,
+                     payment_id: str | None = None, paid: PaidRefund | None = None) -> Order:
         """Gives money back without cancelling a seat. By default, the newest payment refunds."""
         body = {"amount": amount, **_given(payment_id=payment_id, paid=paid)}
         path = _path("orders", order_id, "refunds")
-        return cast(Order, self.call("POST", path, body, key=key).json)
+        return cast(Order, await self._json("POST", path, body, key=key))
 
-    def reissue(self, order_id: str, *, key: str, **fields: Unpack[ReissueFields]) -> Order:
+    async def reissue(self, order_id: str, *, key: str, **fields: Unpack[ReissueFields]) -> Order:
         """Returns a new order for the same seats. The old ticket codes stop working."""
         path = _path("orders", order_id, "reissue")
-        return cast(Order, self.call("POST", path, fields, key=key).json)
+        return cast(Order, await self._json("POST", path, fields, key=key))
 
     # The door
 
-    def admit(self, event_id: str, *, key: str, code: str, gate: str | None = None) -> Admission:
+    async def admit(self, event_id: str, *, key: str, code: str,
+                    gate: str | None = None) -> Admission:
         """Admits a ticket once. Each scan needs its own key."""
         path, body = _path("events", event_id, "admissions"), _given(code=code, gate=gate)
-        return cast(Admission, self.call("POST", path, {**body, "scan_id": key}).json)
+        return cast(Admission, await self._json("POST", path, {**body, "scan_id": key}))
 
-    def check_out(self, event_id: str, code: str) -> None:
+    async def check_out(self, event_id: str, code: str) -> None:
         """Lets a guest go out, so that the ticket admits them again."""
-        self.call("DELETE", _path("events", event_id, "admissions", code))
+        await self.call("DELETE", _path("events", event_id, "admissions", code))
 
-    def attendance(self, event_id: str) -> Attendance:
-        return cast(Attendance, self.call("GET", _path("events", event_id, "admissions")).json)
+    async def attendance(self, event_id: str) -> Attendance:
+        return cast(Attendance, await self._json("GET", _path("events", event_id, "admissions")))
 
-    def find_tickets(self, event_id: str, q: str) -> list[FoundTicket]:
+    async def find_tickets(self, event_id: str, q: str) -> list[FoundTicket]:
         path = _path("events", event_id, "admissions", "search", q=q)
-        return cast(list[FoundTicket], self.read_all(path))
+        return cast(list[FoundTicket], await self.read_all(path))
 
     # All groups, and any other call
 
-    def groups(self) -> list[int]:
+    async def groups(self) -> list[int]:
         """The groups that exist now."""
         try:
-            return list(self.call("GET", "/groups").json["groups"])
+            return list((await self._json("GET", "/groups"))["groups"])
         except (Unavailable, OutcomeUnknown):
             # An edge may have asked only group 0.
             end = self._clock.now() + min(self._timeout, PAUSE_SECONDS_MAX)
             with contextlib.suppress(HoldfastError):
-                return list(self._repeat("GET", "/groups?group=1", None, {}, end).json["groups"])
+                answer = await self._repeat("GET", "/groups?group=1", None, {}, end)
+                return list(answer.json["groups"])
             raise
 
-    def read_all(self, path: str) -> list[dict[str, Any]]:
+    async def read_all(self, path: str) -> list[dict[str, Any]]:
         """Reads all pages of a list such as `/events?q=lear` from all groups, and merges them."""
         is_in_one_group = re.match(r"/events/|.*[?&]group=", path)
-        groups = [0] if is_in_one_group else self.groups()
+        groups = [0] if is_in_one_group else await self.groups()
 
-        def read(group: int) -> list[tuple[str, dict[str, Any]]]:
+        async def read(group: int) -> list[tuple[str, dict[str, Any]]]:
             first = _with(path, "group", group) if groups[1:] else path
-            pages = [self.call("GET", first).json]
+            pages = [await self._json("GET", first)]
             while pages[-1].get("has_more"):
                 following = _with(first, "cursor", pages[-1]["next_cursor"])
-                pages.append(self.call("GET", following).json)
+                pages.append(await self._json("GET", following))
             rows = [row for page in pages for row in page["data"]]
             # The times never fall, so sorting by them keeps the group's own order.
             return list(zip(itertools.accumulate(map(_time_of, rows), max), rows, strict=True))
 
-        lists, failure = _in_each(groups, read, groups)
+        lists, failure = await _in_each(groups, read, groups)
         if failure:
             raise failure
         return [row for _, row in sorted(itertools.chain(*lists.values()), key=lambda one: one[0])]
 
-    def erase(self, user_id: str) -> list[int]:
+    async def erase(self, user_id: str) -> list[int]:
         """Erases a user's personal data in all groups. Returns the groups that have done it."""
-        path, groups = _path("users", user_id, "personal-data"), self.groups()
-        answers, failure = _in_each(
+        path, groups = _path("users", user_id, "personal-data"), await self.groups()
+        answers, failure = await _in_each(
             groups, lambda group: self.call("DELETE", path, group=group if groups[1:] else None),
             groups)
         if failure:
             raise failure
         return list(answers)
 
-    def changes(self, after: str = "", wait_seconds: int = 20) -> Iterator[ChangePage]:
+    async def changes(self, after: str = "", wait_seconds: int = 20) -> AsyncIterator[ChangePage]:
         """Yields pages without end, also empty ones. Save `data` and `next` in one transaction.
 
         `next` has a cursor for each group, with dots between them.
         """
         clock, cursors = self._clock, dict(enumerate(after.split(".")))
-        groups = asked = self.groups()
+        groups = asked = await self.groups()
         fresh_until = clock.now() + GROUPS_FRESH_SECONDS
         data: list[Change] = []
         failure: HoldfastError | None = None
@@ -1182,30 +1219,30 @@ class Client:
         def position() -> str:
             return ".".join(cursors.get(group, "") for group in range(max(cursors) + 1))
 
-        def read(group: int, cursor: str, wait: int) -> ChangePage:
+        async def read(group: int, cursor: str, wait: int) -> ChangePage:
             path = _with(f"/changes?wait_seconds={wait}", "after", cursor)
             path = _with(path, "group", group) if groups[1:] else path
             end = clock.now() + self._timeout + wait
-            return cast(ChangePage, self._repeat("GET", path, None, {}, end, wait).json)
+            return cast(ChangePage, (await self._repeat("GET", path, None, {}, end, wait)).json)
 
-        def advance(group: int) -> None:
+        async def advance(group: int) -> None:
             # Waiting at one group delays the others, so only the last waits, and only briefly.
             may_wait = group == asked[-1] and not data and not failure
             wait = min(wait_seconds, 1) if asked[1:] else wait_seconds
-            page = read(group, cursors.get(group, ""), wait if may_wait else 0)
+            page = await read(group, cursors.get(group, ""), wait if may_wait else 0)
             for change in page["data"]:
                 cursors[group] = change["cursor"]
                 data.append({**change, "cursor": position()})
             cursors[group] = page["next"]
 
         if after == "latest" and groups[1:]:
-            ends, failure = _in_each(groups, lambda group: read(group, after, 0), groups)
+            ends, failure = await _in_each(groups, lambda group: read(group, after, 0), groups)
             if failure:
                 raise failure
             cursors = {group: page["next"] for group, page in ends.items()}
         while True:
             data = []
-            answers, error = _in_each(asked, advance, groups)
+            answers, error = await _in_each(asked, advance, groups)
             asked = list(answers)
             if error and not failure:
                 # The other groups' changes still arrive, until they run out or this time is up.
@@ -1214,11 +1251,11 @@ class Client:
                 raise failure
             yield {"data": data, "next": position()}
             if not failure and clock.now() >= fresh_until:
-                groups = asked = max(groups, self.groups(), key=len)
+                groups = asked = max(groups, await self.groups(), key=len)
                 fresh_until = clock.now() + GROUPS_FRESH_SECONDS
 
-    def call(self, method: str, path: str, body: object = None, *, key: str | None = None,
-             headers: Mapping[str, str] | None = None, group: int | None = None) -> Answer:
+    async def call(self, method: str, path: str, body: object = None, *, key: str | None = None,
+                   headers: Mapping[str, str] | None = None, group: int | None = None) -> Answer:
         """Makes any call. `key` is the `Idempotency-Key`. Set `Accept` if you expect no JSON.
 
         `group` is for a call that names no id, such as `POST /venues`.
@@ -1228,10 +1265,24 @@ class Client:
             sent["idempotency-key"] = key
         group = _implied_group(path, body) if group is None else group
         path = path if group is None else _with(path, "group", group)
-        return self._repeat(method, path, body, sent, self._clock.now() + self._timeout)
+        return await self._repeat(method, path, body, sent, self._clock.now() + self._timeout)
 
-    def _repeat(self, method: str, path: str, body: object, headers: dict[str, str], end: float,
-                wait_seconds: float = 0) -> Answer:
+    async def _json(self, method: str, path: str, body: object = None, *, key: str | None = None,
+                    group: int | None = None) -> Any:
+        return (await self.call(method, path, body, key=key, group=group)).json
+
+    async def _nodes(self, origins: list[str], seconds_max: float) -> list["_Node"]:
+        names = _process().names.refreshed(origins)
+        for name in names:
+            if not name.is_settled.is_set():
+                # A slow name server holds a call up only if the call has nowhere else to go.
+                is_needed = not origins[1:] and not name.nodes[0].address
+                until = name.began_at + (ANSWER_SECONDS_MAX if is_needed else LATE_SECONDS)
+                await self._io.wait(name.is_settled, min(until - time.monotonic(), seconds_max))
+        return [node for name in names for node in name.nodes]
+
+    async def _repeat(self, method: str, path: str, body: object, headers: dict[str, str],
+                      end: float, wait_seconds: float = 0) -> Answer:
         """The rules of "Any node may be asked" in the API's reference."""
         if not re.fullmatch("/[!-~]*", path):
             raise ValueError("path must begin with / and be percent-encoded")
@@ -1253,7 +1304,7 @@ class Client:
             # A call that gets nowhere at the other nodes tries the silent ones too.
             return self._silence.covers(node) and pause < PAUSE_SECONDS_MAX
 
-        nodes = names.nodes(self._origins, end - clock.now())
+        nodes = await self._nodes(self._origins, end - clock.now())
         node = min(nodes, key=lambda one: (is_avoided(one), one.origin != self._first))
         turn = nodes.index(node)
         may_be_done, refusal, reason = False, None, "none"
@@ -1261,8 +1312,8 @@ class Client:
             seconds = min(left, ANSWER_SECONDS_MAX + wait_seconds)
             # A call leaves each node only once, so it also ends if a node is merely far away.
             others = [] if node in left_early else [one for one in nodes if one != node]
-            attempt = _Attempt(node, method, path, content, headers, may_leave)
-            answer = self._await(attempt, seconds, others)
+            request = _Request(node, method, path, content, headers, may_leave)
+            answer = await self._io.attempt(request, seconds, _Watch(self._silence, node, others))
             leader, rest, is_only_this_node = "", pause, False
             if isinstance(answer, Answer) and answer.headers.get("holdfast-lost-attempt") == "true":
                 may_be_done = True
@@ -1302,9 +1353,9 @@ class Client:
             if isinstance(answer, Answer) and answer.status >= 500:
                 self._silence.record_failure(node.origin)
             # Nodes keep their turns, even though the addresses of a name have changed places.
-            latest = names.nodes(self._origins, end - clock.now())
+            latest = await self._nodes(self._origins, end - clock.now())
             nodes = nodes if set(latest) == set(nodes) else latest
-            leaders = names.nodes([leader], end - clock.now()) if leader else []
+            leaders = await self._nodes([leader], end - clock.now()) if leader else []
             now = clock.now()
             for resting in [node] if is_only_this_node else [node, *nodes]:
                 not_before[resting] = max(not_before.get(resting, now), now + rest)
@@ -1320,7 +1371,7 @@ class Client:
             level = logging.INFO if leader and start == now else logging.WARNING
             _log_retry(level, method, path, request_id, reason, start - now)
             if start > now:
-                clock.sleep(start - now)
+                await self._io.sleep(start - now)
                 pause = min(2 * pause, PAUSE_SECONDS_MAX)
         unknown = OutcomeUnknown(f"Repeat the call with the same key. Last attempt: {reason}")
         raise _identified(unknown if may_be_done else Unavailable(reason, refusal), request_id)
@@ -1331,215 +1382,91 @@ class Client:
         is_downgrade = node.startswith("https:") and target.startswith("http:")
         return target if target in self._origins or not (self._api_key or is_downgrade) else ""
 
-    def _await(self, attempt: "_Attempt", seconds: float,
-               others: list["_Node"]) -> "Answer | _Failure":
-        """Makes the attempt. It ends early if its node is silent while one of `others` isn't."""
-        def watch() -> None:
-            # The answer may be late because the leader is silent. That is good to know for a retry.
-            for other in others:
-                self._silence.check(other, [attempt.node, *(one for one in others if one != other)])
-            while not attempt.is_over:
-                self._silence.check(attempt.node, others)
-                if self._silence.covers(attempt.node):
-                    attempt.give_up(_SILENT)
-                time.sleep(PAUSE_SECONDS_MIN / 2)
 
-        cancels = [self._clock.alarm(LATE_SECONDS, lambda: _spawn(watch))] if others else []
-        # A socket's timeout starts again with every byte, so it can't limit an answer.
-        cancels.append(self._clock.alarm(seconds, lambda: attempt.give_up("no answer in time")))
-        try:
-            return attempt.make(seconds)
-        finally:
-            for cancel in cancels:
-                cancel()
+class _BlockingClient(AsyncClient):
+    """Its coroutines block instead of waiting, so they need no event loop."""
+
+    def _make_io(self, clock: Clock | None) -> "_IO":
+        return _ThreadIO(self._clock)
 
 
-def _as_coroutine(
-    method: Callable[Concatenate[Client, _Arguments], _Result],
-) -> Callable[Concatenate["AsyncClient", _Arguments], Coroutine[Any, Any, _Result]]:
+def _finish(work: Awaitable[_Result]) -> _Result:
+    """Runs a coroutine of a `_BlockingClient`."""
+    try:
+        work.__await__().send(None)
+    except StopIteration as end:
+        return cast(_Result, end.value)
+    raise RuntimeError("A blocking call has waited for an event loop.")
+
+
+def _blocking(
+    method: Callable[Concatenate[AsyncClient, _Arguments], Awaitable[_Result]],
+) -> Callable[Concatenate["Client", _Arguments], _Result]:
     @functools.wraps(method)
-    async def call(self: "AsyncClient", /, *arguments: _Arguments.args,
-                   **keywords: _Arguments.kwargs) -> _Result:
-        return await _Job().run(lambda: method(self._client, *arguments, **keywords))
+    def call(self: "Client", /, *arguments: _Arguments.args,
+             **keywords: _Arguments.kwargs) -> _Result:
+        return _finish(method(self._calls, *arguments, **keywords))
 
     return call
 
 
-class AsyncClient:
-    """`Client` for asyncio. Tasks and event loops can share a client, and it needs no closing.
+class Client:
+    """Threads can share a client. `timeout` is the seconds for one call with all its retries.
 
-    Each call runs `Client`'s code on a thread of its own. A pool of threads would let calls that
-    wait for the cluster hold up other work.
+    Each address of a name in `nodes` counts as a node. All clients of a process share their
+    connections, so a new client costs next to nothing.
 
-    A cancelled call closes its connection, and makes no further attempt. Its request may have
-    taken effect, as after `OutcomeUnknown`.
+    `api_key` may be a buyer's token. The logger `holdfast` gets each retry, and each warning of
+    the cluster. `strict` has no effect, because unknown and invalid fields are always refused.
+
+    `AsyncClient` has the code and the description of each call.
     """
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
                  timeout: float = 30, strict: bool = False, clock: Clock | None = None) -> None:
-        self._client = _JobClient(nodes, api_key, timeout=timeout, clock=clock)
-        self._client._clock = clock or _JobClock()
+        self._calls = _BlockingClient(nodes, api_key, timeout=timeout, clock=clock)
 
-    begin_session = _as_coroutine(Client.begin_session)
-    event = _as_coroutine(Client.event)
-    seat_map = _as_coroutine(Client.seat_map)
-    waiting_room = _as_coroutine(Client.waiting_room)
-    join_queue = _as_coroutine(Client.join_queue)
-    queue_ticket = _as_coroutine(Client.queue_ticket)
-    hold = _as_coroutine(Client.hold)
-    read_hold = _as_coroutine(Client.read_hold)
-    live_holds = _as_coroutine(Client.live_holds)
-    change = _as_coroutine(Client.change)
-    release = _as_coroutine(Client.release)
-    payment_form = _as_coroutine(Client.payment_form)
-    buy = _as_coroutine(Client.buy)
-    report_payment = _as_coroutine(Client.report_payment)
-    report_refund = _as_coroutine(Client.report_refund)
-    report_payout = _as_coroutine(Client.report_payout)
-    report_dispute = _as_coroutine(Client.report_dispute)
-    ledger = _as_coroutine(Client.ledger)
-    owed_refunds = _as_coroutine(Client.owed_refunds)
-    order = _as_coroutine(Client.order)
-    event_orders = _as_coroutine(Client.event_orders)
-    user_orders = _as_coroutine(Client.user_orders)
-    change_order = _as_coroutine(Client.change_order)
-    cancel = _as_coroutine(Client.cancel)
-    refund = _as_coroutine(Client.refund)
-    reissue = _as_coroutine(Client.reissue)
-    admit = _as_coroutine(Client.admit)
-    check_out = _as_coroutine(Client.check_out)
-    attendance = _as_coroutine(Client.attendance)
-    find_tickets = _as_coroutine(Client.find_tickets)
-    groups = _as_coroutine(Client.groups)
-    read_all = _as_coroutine(Client.read_all)
-    erase = _as_coroutine(Client.erase)
-    call = _as_coroutine(Client.call)
+    begin_session = _blocking(AsyncClient.begin_session)
+    event = _blocking(AsyncClient.event)
+    seat_map = _blocking(AsyncClient.seat_map)
+    waiting_room = _blocking(AsyncClient.waiting_room)
+    join_queue = _blocking(AsyncClient.join_queue)
+    queue_ticket = _blocking(AsyncClient.queue_ticket)
+    suggest_seats = _blocking(AsyncClient.suggest_seats)
+    hold = _blocking(AsyncClient.hold)
+    read_hold = _blocking(AsyncClient.read_hold)
+    live_holds = _blocking(AsyncClient.live_holds)
+    change = _blocking(AsyncClient.change)
+    release = _blocking(AsyncClient.release)
+    payment_form = _blocking(AsyncClient.payment_form)
+    buy = _blocking(AsyncClient.buy)
+    report_payment = _blocking(AsyncClient.report_payment)
+    report_refund = _blocking(AsyncClient.report_refund)
+    report_payout = _blocking(AsyncClient.report_payout)
+    report_dispute = _blocking(AsyncClient.report_dispute)
+    ledger = _blocking(AsyncClient.ledger)
+    owed_refunds = _blocking(AsyncClient.owed_refunds)
+    order = _blocking(AsyncClient.order)
+    event_orders = _blocking(AsyncClient.event_orders)
+    user_orders = _blocking(AsyncClient.user_orders)
+    change_order = _blocking(AsyncClient.change_order)
+    cancel = _blocking(AsyncClient.cancel)
+    refund = _blocking(AsyncClient.refund)
+    reissue = _blocking(AsyncClient.reissue)
+    admit = _blocking(AsyncClient.admit)
+    check_out = _blocking(AsyncClient.check_out)
+    attendance = _blocking(AsyncClient.attendance)
+    find_tickets = _blocking(AsyncClient.find_tickets)
+    groups = _blocking(AsyncClient.groups)
+    read_all = _blocking(AsyncClient.read_all)
+    erase = _blocking(AsyncClient.erase)
+    call = _blocking(AsyncClient.call)
 
-    async def changes(self, after: str = "", wait_seconds: int = 20) -> AsyncIterator[ChangePage]:
-        """Yields pages without end, as `Client.changes` does."""
-        pages = self._client.changes(after, wait_seconds)
+    def changes(self, after: str = "", wait_seconds: int = 20) -> Iterator[ChangePage]:
+        """Yields pages without end, as `AsyncClient.changes` describes."""
+        pages = self._calls.changes(after, wait_seconds)
         while True:
-            yield await _Job().run(lambda: next(pages))
-
-
-class _Cancelled(BaseException):
-    """Ends a job's thread. It is no `Exception`, because `pay_refunds` goes on after those."""
-
-
-class _Job:
-    """Runs blocking code on a new thread, while a task waits for it.
-
-    The thread sends the task its outcome at the end. Before that, it may send awaitables, such as
-    a till's coroutines. The task awaits them itself, so they are cancelled with it.
-    """
-
-    def __init__(self) -> None:
-        import asyncio  # Here, so that a program with only a `Client` needn't load it.
-
-        self._loop = asyncio.get_running_loop()
-        self._message: asyncio.Future[Awaitable[Any] | _Outcome] = self._loop.create_future()
-        self._replies: queue.SimpleQueue[_Outcome] = queue.SimpleQueue()
-        self._in_callback = threading.Lock()
-        self.is_abandoned = threading.Event()
-        self.attempt: _Attempt | None = None
-
-    async def run(self, work: Callable[[], _Result]) -> _Result:
-        import asyncio
-
-        try:
-            # With the task's context, a log line of a retry keeps the ids of your trace.
-            _spawn(contextvars.copy_context().run, self._work, work)
-            while not isinstance(message := await self._message, _Outcome):
-                self._message = self._loop.create_future()
-                try:
-                    self._replies.put(_Outcome(await message))
-                except Exception as error:
-                    self._replies.put(_Outcome(error=error))
-            return cast(_Result, message.unwrap())
-        finally:
-            self.is_abandoned.set()
-            self._replies.put(_Outcome(error=_Cancelled()))
-            if self.attempt:
-                self.attempt.give_up(_CANCELLED)
-            # A till's blocking `save` could otherwise overwrite what the next call saves.
-            while self._in_callback.locked() and not self._loop.is_closed():
-                await asyncio.sleep(0.01)
-
-    # The following methods run on the job's thread.
-
-    def stop_if_cancelled(self) -> None:
-        # `Task.cancel` marks the future at once, while a busy loop resumes `run` only later.
-        if self._message.cancelled() or self.is_abandoned.is_set():
-            raise _Cancelled
-
-    def call_back(self, method: Callable[..., object], *arguments: object) -> object:
-        """Calls a method of the user's, which may be a coroutine."""
-        with self._in_callback:
-            self.stop_if_cancelled()
-            result = method(*arguments)
-        if not isinstance(result, Awaitable):
-            return result
-        try:
-            self._send(result)
-            return self._replies.get().unwrap()
-        finally:
-            if isinstance(result, Coroutine):
-                result.close()  # Otherwise Python warns if the task was cancelled before it began.
-
-    def _work(self, work: Callable[[], object]) -> None:
-        _this_thread.job = self
-        try:
-            outcome = _Outcome(work())
-        except BaseException as error:
-            outcome = _Outcome(error=error)
-        with contextlib.suppress(_Cancelled):
-            self._send(outcome)
-
-    def _send(self, message: "Awaitable[Any] | _Outcome") -> None:
-        def deliver() -> None:
-            if not self._message.done():
-                self._message.set_result(message)
-
-        try:
-            self._loop.call_soon_threadsafe(deliver)
-        except RuntimeError:  # The loop is closed.
-            raise _Cancelled from None
-
-
-class _Outcome(NamedTuple):
-    result: object = None
-    error: BaseException | None = None
-
-    def unwrap(self) -> object:
-        if self.error is not None:
-            raise self.error
-        return self.result
-
-
-class _ThisThread(threading.local):
-    job: _Job
-
-
-_this_thread = _ThisThread()
-
-
-class _JobClient(Client):
-    """A client whose attempts end when the thread's job is cancelled."""
-
-    def _await(self, attempt: "_Attempt", seconds: float,
-               others: list["_Node"]) -> "Answer | _Failure":
-        job = _this_thread.job
-        # In this order, a cancellation either finds the attempt, or is seen here.
-        job.attempt = attempt
-        job.stop_if_cancelled()
-        answer = super()._await(attempt, seconds, others)
-        job.stop_if_cancelled()  # The node isn't at fault, and there is no retry to log.
-        return answer
-
-
-class _JobClock(Clock):
-    def sleep(self, seconds: float) -> None:
-        _this_thread.job.is_abandoned.wait(seconds)
+            yield _finish(anext(pages))
 
 
 class _Node(NamedTuple):
@@ -1552,6 +1479,284 @@ class _Node(NamedTuple):
         return f"{self.origin} at {self.address}" if self.address else self.origin
 
 
+class _Request(NamedTuple):
+    node: _Node
+    method: str
+    path: str
+    content: bytes | None
+    headers: dict[str, str]
+    may_leave: bool  # Whether another node may be asked while this request may be under way.
+
+    @property
+    def idle_seconds(self) -> float:
+        """A request that can't leave a silent node must not be sent to a machine that has already
+        died. So it takes only a connection that has just answered."""
+        return IDLE_SECONDS_MAX if self.may_leave else LATE_SECONDS
+
+    def answer(self, status: int, fields: dict[str, str], received: bytes) -> Answer:
+        has_end = "content-length" in fields or "chunked" in fields.get("transfer-encoding", "")
+        # The end of the connection looks like the end of the headers.
+        has_no_body = status < 200 or status in (204, 304) or self.method == "HEAD"
+        if not (has_end or received or has_no_body):
+            raise http.client.HTTPException("the answer is incomplete")
+        is_due = status in (200, 201, 202) and self.headers["accept"] == "application/json"
+        is_json = self.method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
+        document = json.loads(received) if is_json and (received or is_due) else None
+        return Answer(status, fields, received, document)
+
+
+def _needs_new_connection(answer: Answer) -> bool:
+    """A load balancer can lead only a new connection to another machine."""
+    return answer.status >= 500 and answer.code not in _SHORTAGES
+
+
+def _reset_on_close(link: Any) -> None:
+    """Otherwise the kernel would go on sending the request after the close."""
+    link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+
+
+_BAD_ANSWERS = (OSError, http.client.HTTPException, json.JSONDecodeError, UnicodeDecodeError)
+
+
+class _Watch:
+    """Finds out whether a late answer's node is silent while one of `others` isn't."""
+
+    def __init__(self, silence: "_Silence", node: _Node, others: list[_Node]) -> None:
+        self._silence, self._node, self.others, self._has_begun = silence, node, others, False
+
+    def finds_silence(self) -> bool:
+        # The answer may be late because the leader is silent. That is good to know for a retry.
+        for other in [] if self._has_begun else self.others:
+            self._silence.check(other, [self._node, *(one for one in self.others if one != other)])
+        self._has_begun = True
+        self._silence.check(self._node, self.others)
+        return self._silence.covers(self._node)
+
+
+class _IO(Protocol):
+    """All that the two clients do differently."""
+
+    async def sleep(self, seconds: float) -> None: ...
+
+    async def wait(self, event: threading.Event, seconds: float) -> None: ...
+
+    async def attempt(self, request: _Request, seconds: float,
+                      watch: _Watch) -> "Answer | _Failure":
+        """Sends the request once. It ends early if its node is silent."""
+
+
+class _LoopIO:
+    """Sends requests with aiohttp."""
+
+    def __init__(self, clock: Clock | None) -> None:
+        try:
+            import aiohttp  # noqa: F401 (Here, so that no call stalls the loop for it.)
+        except ImportError as error:
+            advice = "AsyncClient needs aiohttp: pip install 'holdfast-client[async]'"
+            raise ImportError(advice) from error
+        self._clock = clock
+
+    async def sleep(self, seconds: float) -> None:
+        import asyncio
+
+        clock = self._clock  # A test's clock may block.
+        await (asyncio.to_thread(clock.sleep, seconds) if clock else asyncio.sleep(seconds))
+
+    async def wait(self, event: threading.Event, seconds: float) -> None:
+        import asyncio
+
+        end, pause = time.monotonic() + seconds, 0.001
+        while not event.is_set() and time.monotonic() < end:
+            await asyncio.sleep(pause)
+            pause = min(2 * pause, PAUSE_SECONDS_MIN / 2)
+
+    def _alarm(self, seconds: float, action: Callable[[], None]) -> Callable[[], None]:
+        import asyncio
+
+        loop = asyncio.get_running_loop()
+        if not self._clock:
+            return loop.call_later(seconds, action).cancel
+
+        def ring() -> None:
+            loop.call_soon_threadsafe(action)
+
+        return self._clock.alarm(seconds, ring)
+
+    async def attempt(self, request: _Request, seconds: float,
+                      watch: _Watch) -> "Answer | _Failure":
+        import asyncio
+
+        import aiohttp
+
+        # aiohttp's connector adds the connection's socket to this list.
+        links: list[Any] = []
+        limit, reason, is_over = asyncio.timeout(None), "", False
+
+        def give_up(why: str = _LATE) -> None:
+            nonlocal reason
+            if not (reason or is_over):
+                reason = why
+                limit.reschedule(0)
+
+        def look() -> None:
+            if is_over:
+                return
+            if watch.finds_silence() and (request.may_leave or not links):
+                give_up(_SILENT)
+            else:
+                asyncio.get_running_loop().call_later(PAUSE_SECONDS_MIN / 2, look)
+
+        cancels = [self._alarm(LATE_SECONDS, look)] if watch.others else []
+        cancels.append(self._alarm(seconds, give_up))
+        try:
+            async with limit:
+                return await (await _Sessions.of_loop()).send(request, links)
+        except (aiohttp.ClientError, *_BAD_ANSWERS) as error:
+            # Only the kind, because aiohttp's messages quote the address or the answer.
+            return _Failure(reason or type(error).__name__, was_sent=bool(links))
+        finally:
+            is_over = True
+            for cancel in cancels:
+                cancel()
+
+
+class _Sessions:
+    """An event loop's connections, which all its clients share."""
+
+    _by_loop: ClassVar[dict["asyncio.AbstractEventLoop", "_Sessions"]] = {}
+    _links: contextvars.ContextVar[list[Any]] = contextvars.ContextVar("links")
+
+    def __init__(self) -> None:
+        self._current: dict[tuple[_Node, float], aiohttp.ClientSession] = {}
+        # How many requests each open session has under way.
+        self._users: dict[aiohttp.ClientSession, int] = {}
+        self._closing: set[asyncio.Task[None]] = set()
+        self._life = self._live()
+
+    @classmethod
+    async def of_loop(cls) -> "_Sessions":
+        import asyncio
+
+        if (loop := asyncio.get_running_loop()) not in cls._by_loop:
+            cls._by_loop[loop] = cls()
+            await anext(cls._by_loop[loop]._life)
+        return cls._by_loop[loop]
+
+    async def _live(self) -> AsyncIterator[None]:
+        """A loop closes its generators before it ends, and so nobody has to close a client."""
+        import asyncio
+
+        try:
+            yield
+        finally:
+            self._by_loop.pop(asyncio.get_running_loop(), None)
+            for session in list(self._users):
+                await session.close()
+
+    async def send(self, request: _Request, links: list[Any]) -> Answer:
+        import asyncio
+
+        import yarl
+
+        node, pool = request.node, _process().pool
+        url, headers, tls = yarl.URL(node.origin + request.path, encoded=True), request.headers, {}
+        if url.scheme == "https":
+            context = pool.known_tls_context() or await asyncio.to_thread(pool.tls_context)
+            tls = {"ssl": context, "server_hostname": url.raw_host}
+        if node.address:
+            host = url.raw_authority.removesuffix(":443" if tls else ":80")
+            url, headers = url.with_host(node.address), headers | {"host": host}
+        key = node, request.idle_seconds
+        session = self._current.get(key) or self._open(key)
+        self._users[session] += 1
+        token = self._links.set(links)
+        try:
+            response = await session.request(
+                request.method, url, data=request.content, headers=headers, allow_redirects=False,
+                **cast(Any, tls))
+            fields = {name.lower(): value for name, value in response.headers.items()}
+            answer = request.answer(response.status, fields, await response.read())
+        except BaseException as error:
+            with contextlib.suppress(OSError, IndexError):
+                _reset_on_close(links[0])
+            if not isinstance(error, asyncio.CancelledError):
+                self._retire(node)  # Its other connections have probably died too.
+            raise
+        else:
+            if _needs_new_connection(answer):
+                self._retire(node)
+            return answer
+        finally:
+            self._links.reset(token)
+            self._users[session] -= 1
+            self._close_if_unused(session, key)
+
+    def _open(self, key: tuple[_Node, float]) -> "aiohttp.ClientSession":
+        import aiohttp
+
+        class Connector(aiohttp.TCPConnector):
+            async def connect(self, *arguments: Any, **options: Any) -> Any:
+                # aiohttp would repeat some requests, and hide that an attempt was lost.
+                if links := _Sessions._links.get():
+                    raise aiohttp.ServerDisconnectedError
+                connection = await super().connect(*arguments, **options)
+                if connection.transport:
+                    links.append(connection.transport.get_extra_info("socket"))
+                return connection
+
+        session = self._current[key] = aiohttp.ClientSession(
+            connector=Connector(limit=0, keepalive_timeout=key[1]), auto_decompress=False,
+            cookie_jar=aiohttp.DummyCookieJar(), headers={"accept-encoding": "identity"},
+            timeout=aiohttp.ClientTimeout())
+        self._users[session] = 0
+        return session
+
+    def _retire(self, node: _Node) -> None:
+        for key in [key for key in self._current if key[0] == node]:
+            self._close_if_unused(self._current.pop(key), key)
+
+    def _close_if_unused(self, session: "aiohttp.ClientSession", key: tuple[_Node, float]) -> None:
+        """In a task of its own, because anyio cancels a cancelled task again at every `await`."""
+        import asyncio
+
+        if self._current.get(key) is not session and self._users.get(session) == 0:
+            del self._users[session]
+            self._closing.add(task := asyncio.create_task(session.close()))
+            task.add_done_callback(self._closing.discard)
+
+
+class _ThreadIO:
+    """Blocks the calling thread."""
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+
+    async def sleep(self, seconds: float) -> None:
+        self._clock.sleep(seconds)
+
+    async def wait(self, event: threading.Event, seconds: float) -> None:
+        event.wait(seconds)
+
+    async def attempt(self, request: _Request, seconds: float,
+                      watch: _Watch) -> "Answer | _Failure":
+        attempt = _Attempt(request)
+
+        def look() -> None:
+            while not attempt.is_over:
+                if watch.finds_silence():
+                    attempt.give_up(_SILENT)
+                time.sleep(PAUSE_SECONDS_MIN / 2)
+
+        cancels = [self._clock.alarm(LATE_SECONDS, lambda: _spawn(look))] if watch.others else []
+        # A socket's timeout starts again with every byte, so it can't limit an answer.
+        cancels.append(self._clock.alarm(seconds, lambda: attempt.give_up(_LATE)))
+        try:
+            return attempt.make(seconds)
+        finally:
+            for cancel in cancels:
+                cancel()
+
+
 class _Attempt:
     """Sends a request once. Unlike urllib, http.client follows no redirects or proxies.
 
@@ -1559,10 +1764,8 @@ class _Attempt:
     the node has read the request.
     """
 
-    def __init__(self, node: _Node, method: str, path: str, content: bytes | None,
-                 headers: dict[str, str], may_leave: bool) -> None:
-        self.node, self.is_over, self._may_leave = node, False, may_leave
-        self._method, self._path, self._content, self._headers = method, path, content, headers
+    def __init__(self, request: _Request) -> None:
+        self._request, self.node, self.is_over = request, request.node, False
         self._lock = threading.Lock()
         # Gets a new connection, or the reason why there is none.
         self._arrivals: queue.SimpleQueue[http.client.HTTPConnection | str] = queue.SimpleQueue()
@@ -1573,10 +1776,8 @@ class _Attempt:
     def make(self, seconds: float) -> "Answer | _Failure":
         pool, connection, is_reusable = _process().pool, None, False
         try:
-            # A request that can't leave a silent node must not be sent to a machine that has
-            # already died. So it takes only a connection that has just answered.
-            idle_seconds = IDLE_SECONDS_MAX if self._may_leave else LATE_SECONDS
-            found = pool.take(self.node, idle_seconds) or self._await_connection(seconds)
+            found = (pool.take(self.node, self._request.idle_seconds)
+                     or self._await_connection(seconds))
             if isinstance(found, str):
                 return _Failure(found, was_sent=False)
             connection = found
@@ -1594,19 +1795,16 @@ class _Attempt:
                 if self.is_over:  # The answer may have been cut short.
                     return _Failure(self._reason, was_sent=True)
                 self.is_over = True
-            has_failed = answer.status >= 500 and answer.code not in _SHORTAGES
+            has_failed = _needs_new_connection(answer)
             # After a 1xx, the real answer is still to come. After a 504, the attempt may be too.
             is_reusable = bool(connection.sock) and answer.status >= 200 and not has_failed
             if has_failed:
-                # A load balancer can lead only a new connection to another machine.
                 pool.close(self.node)
             return answer
-        except (OSError, http.client.HTTPException, json.JSONDecodeError,
-                UnicodeDecodeError) as error:
+        except _BAD_ANSWERS as error:
             # Not `repr`, which may quote the answer.
             self.give_up(f"{type(error).__name__}: {error}")
-            if self._reason != _CANCELLED:
-                pool.close(self.node)  # Its other connections have probably died too.
+            pool.close(self.node)  # Its other connections have probably died too.
             return _Failure(self._reason, was_sent=self._link is not None)
         finally:
             self.give_up("the call has ended")
@@ -1618,15 +1816,13 @@ class _Attempt:
 
     def give_up(self, reason: str) -> None:
         with self._lock:
-            if self.is_over or reason == _SILENT and self._link and not self._may_leave:
+            if self.is_over or reason == _SILENT and self._link and not self._request.may_leave:
                 return
             self.is_over, self._reason = True, reason
             self._arrivals.put(reason)
             if self._link:
                 with contextlib.suppress(OSError):
-                    # Otherwise the kernel would go on sending the request after the close.
-                    self._link.setsockopt(
-                        socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                    _reset_on_close(self._link)
                     _shut_down(self._link)
 
     def _await_connection(self, seconds: float) -> http.client.HTTPConnection | str:
@@ -1647,19 +1843,13 @@ class _Attempt:
         return self._arrivals.get()
 
     def _exchange(self, connection: http.client.HTTPConnection) -> Answer:
-        connection.request(self._method, self._path, self._content, {
-            name: value.encode() for name, value in self._headers.items()})
+        request = self._request
+        connection.request(request.method, request.path, request.content, {
+            name: value.encode() for name, value in request.headers.items()})
         with connection.getresponse() as response:
-            has_length, received = response.length is not None, response.read()
+            received = response.read()
         fields = {name.lower(): value for name, value in response.getheaders()}
-        # http.client takes the end of the connection for the end of the headers.
-        if not (has_length or received or response.chunked):
-            raise http.client.HTTPException("the answer is incomplete")
-        is_due = (response.status in (200, 201, 202)
-                  and self._headers["accept"] == "application/json")
-        is_json = self._method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
-        document = json.loads(received) if is_json and (received or is_due) else None
-        return Answer(response.status, fields, received, document)
+        return request.answer(response.status, fields, received)
 
 
 def _shut_down(link: Any) -> None:
@@ -1682,7 +1872,7 @@ class _Pool:
 
     def connect(self, node: _Node, seconds: float) -> http.client.HTTPConnection:
         scheme, host = node.origin.split("://")
-        tls = self._tls_context() if scheme == "https" else None
+        tls = self.tls_context() if scheme == "https" else None
         connection = (http.client.HTTPSConnection(host, context=tls) if tls
                       else http.client.HTTPConnection(host))
         link = socket.create_connection((node.address or connection.host, connection.port), seconds)
@@ -1721,16 +1911,22 @@ class _Pool:
                 self.idle.remove(found)
                 found[1].close()
 
-    def _tls_context(self) -> ssl.SSLContext:
+    def known_tls_context(self) -> ssl.SSLContext | None:
+        return self._contexts.get(self._trust())
+
+    def tls_context(self) -> ssl.SSLContext:
         """Reading the system's certificate authorities takes as long as hundreds of calls."""
-        # A program may replace this function to change what http.client trusts (PEP 476).
-        create = ssl._create_default_https_context
-        trust = (create, os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR"))
         with self._tls_lock:
-            if trust not in self._contexts:
-                self._contexts[trust] = create()
-                self._contexts[trust].set_alpn_protocols(["http/1.1"])
+            if (trust := self._trust()) not in self._contexts:
+                context = ssl._create_default_https_context()
+                context.set_alpn_protocols(["http/1.1"])
+                self._contexts[trust] = context
             return self._contexts[trust]
+
+    def _trust(self) -> object:
+        # A program may replace this function to change what http.client trusts (PEP 476).
+        return (ssl._create_default_https_context, os.environ.get("SSL_CERT_FILE"),
+                os.environ.get("SSL_CERT_DIR"))
 
 
 class _Name:
@@ -1753,16 +1949,9 @@ class _Names:
         self._lock = threading.Lock()
         self._names: dict[str, _Name] = {}
 
-    def nodes(self, origins: list[str], seconds_max: float) -> list[_Node]:
+    def refreshed(self, origins: list[str]) -> list[_Name]:
         with self._lock:
-            names = [self._refreshed(origin) for origin in origins]
-        for name in names:
-            if not name.is_settled.is_set():
-                # A slow name server holds a call up only if the call has nowhere else to go.
-                is_needed = not origins[1:] and not name.nodes[0].address
-                until = name.began_at + (ANSWER_SECONDS_MAX if is_needed else LATE_SECONDS)
-                name.is_settled.wait(min(until - time.monotonic(), seconds_max))
-        return [node for name in names for node in name.nodes]
+            return [self._refreshed(origin) for origin in origins]
 
     def demote(self, node: _Node) -> None:
         with self._lock:
@@ -1928,7 +2117,6 @@ class _Silence:
 
 # A program may make a client for each buyer, and each shouldn't have to find out again.
 _SHARED_SILENCE = _Silence()
-_SILENT, _CANCELLED = "the node is silent", "the call is cancelled"
 
 
 def sign_token(secret: str, *, kid: str, user_id: str, seconds: int = 3600,
@@ -2024,8 +2212,8 @@ def _implied_group(path: str, body: object) -> int | None:
     return None if "group" in query else group_of(str(named)) or None
 
 
-def _in_each(asked: list[int], work: Callable[[int], _Result],
-             groups: list[int]) -> tuple[dict[int, _Result], HoldfastError | None]:
+async def _in_each(asked: list[int], work: Callable[[int], Awaitable[_Result]],
+                   groups: list[int]) -> tuple[dict[int, _Result], HoldfastError | None]:
     """Returns the results by group, and the first failure.
 
     A group that doesn't know the key, or isn't behind this address, is left out. That is a failure
@@ -2035,7 +2223,7 @@ def _in_each(asked: list[int], work: Callable[[int], _Result],
     errors: list[HoldfastError] = []
     for group in asked:
         try:
-            results[group] = work(group)
+            results[group] = await work(group)
         except HoldfastError as error:
             error.group = group if groups[1:] else None
             errors.append(error)

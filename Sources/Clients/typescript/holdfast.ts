@@ -1045,6 +1045,18 @@ export class Client {
     return this.#json("GET", withGiven(pathOf("events", eventId, "seatmap"), query));
   }
 
+  /** The best seats that are free on all these dates. It holds nothing. */
+  async suggestSeats(
+    eventIds: string[], quantity: number,
+    pick: Omit<NonNullable<HoldFields["pick"]>, "quantity"> = {},
+  ): Promise<string[]> {
+    const query = Object.entries({ event_ids: eventIds, quantity, ...pick })
+      .map(([name, value]) => [name, value?.toString()]);
+    const path = withGiven("/seat-suggestions", Object.fromEntries(query));
+    const group = groupOf(eventIds[0] ?? "") || undefined;
+    return (await this.#json<{ seat_ids: string[] }>("GET", path, { group })).seat_ids;
+  }
+
   waitingRoom(eventId: string): Promise<WaitingRoom> {
     return this.#json("GET", pathOf("events", eventId, "queue"));
   }
@@ -1110,7 +1122,7 @@ export class Client {
       const pause = retryAfter(answer) || 1;
       if (this.#clock.now() + pause >= end) break;
       const reason = "the payment provider hasn't answered yet";
-      this.logRetry(retryOf("warn", `POST ${routeOf(path)}: ${reason}`, requestId, pause));
+      this.#logRetry(retryOf("warn", `POST ${routeOf(path)}: ${reason}`, requestId, pause));
       await this.#clock.sleep(pause);
       try {
         answer = await this.#repeat<Order>("POST", path, options, end);
@@ -1350,13 +1362,8 @@ export class Client {
     if (warning) await this.#onWarning(`Holdfast: ${method} ${routeOf(path)}: ${warning}`);
   }
 
-  /** Passes a message to `onWarning`, for helpers such as `payRefunds`. A logger may fail. */
-  logWarning(message: string): void {
-    new Promise((resolve) => { resolve(this.#onWarning(message)); }).catch(() => undefined);
-  }
-
-  /** Passes a retry to `onRetry`, for helpers such as `takePayment`. A logger may fail. */
-  logRetry(retry: Retry): void {
+  /** A logger may fail. */
+  #logRetry(retry: Retry): void {
     new Promise((resolve) => { resolve(this.#onRetry(retry)); }).catch(() => undefined);
   }
 
@@ -1434,7 +1441,7 @@ export class Client {
       node = leader && !isAvoided(leader) ? leader : this.#first;
       if (startAt(node) >= end) break;
       const wait = startAt(node) - now, level = leader && !wait ? "info" : "warn";
-      this.logRetry(retryOf(level, `${method} ${routeOf(path)}: ${reason}`, requestId, wait));
+      this.#logRetry(retryOf(level, `${method} ${routeOf(path)}: ${reason}`, requestId, wait));
       if (wait > 0) {
         pause = Math.min(2 * pause, pauseSecondsMax);
         await clock.sleep(wait);

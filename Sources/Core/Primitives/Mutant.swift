@@ -313,6 +313,8 @@
     case erasureEndsEarly = "erasure-ends-early"
     /// A revoked key still works.
     case revokedKeyWorks = "revoked-key-works"
+    /// The dispute of a charge for several orders is recorded for one of them.
+    case disputeUnspread = "dispute-unspread"
     /// A ticket admits a second guest while the first is inside.
     case admittedTwice = "admitted-twice"
     /// A used ticket is exchanged for one that admits another guest.

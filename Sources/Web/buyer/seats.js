@@ -60,9 +60,9 @@ export class Seats {
     this.#place = response.headers.get("ETag") ?? "";
     // If seats were just added, the map and the venue may be from either side of that change.
     const count = numbers.getUint32(8, true);
-    this.hasGrown = count > this.venue.count;
-    this.states = new Uint8Array(this.venue.count).fill(blocked);
-    for (let seat = 0; seat < Math.min(count, this.venue.count); seat += 1) {
+    this.states = new Uint8Array(this.venue.count ?? count).fill(blocked);
+    this.hasGrown = count > this.states.length;
+    for (let seat = 0; seat < Math.min(count, this.states.length); seat += 1) {
       this.states[seat] = (bytes[12 + (seat >> 2)] >> ((seat & 3) * 2)) & 3;
     }
     this.free = freeBySection(this);

@@ -30,7 +30,8 @@ export function ticketsOf({ order, event, place, shop }, stamp) {
     const isThisSeat = (/** @type {{seat_id: string}} */ one) => one.seat_id === venue.id(seat);
     const { amount, ticket_type: typeID } = order.seats?.find(isThisSeat) ?? {};
     // An organizer may have removed the type since.
-    const type = event.ticket_types?.find((one) => one.id === typeID)?.name ?? typeID;
+    const type = event.ticket_types
+      ?.find((/** @type {{id: string}} */ one) => one.id === typeID)?.name ?? typeID;
     return make("article.ticket", {},
       make("div.facts", {},
         Boolean(shop?.name) && make("p.seller", {}, shop?.name),

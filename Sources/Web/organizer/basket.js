@@ -18,6 +18,8 @@ import { keep, kept, mayUndo } from "./session.js";
  * @property {Record<number, string>} types by seat
  * @property {string} [type] for all other seats
  * @property {Source[]} others a subscriber's further dates
+ * @property {Record<string, string>} [places] the standing places that further dates have in place
+ *   of taken ones, by date and seat
  */
 
 const seatsPerSaleMax = 100;
@@ -78,7 +80,8 @@ export class Basket {
   lines(date = this.source) {
     const types = date.show.ticket_types, held = entryOf(this.slot(date))?.hold?.seats;
     return inOrder(this.chosen).map((seat, index) => {
-      const id = this.venue.id(seat), former = this.returned?.seats[index];
+      const id = this.fields.places?.[`${date.show.event_id}/${seat}`] ?? this.venue.id(seat);
+      const former = this.returned?.seats[index];
       const wanted = this.fields.types[seat] ?? this.fields.type ?? former?.ticket_type;
       // The same type has another id in each play.
       const own = this.show.ticket_types.find((one) => one.id === wanted);

@@ -5,7 +5,7 @@ import { total, worth } from "./amounts.js";
 import { counted, explain, holderOf, Mistake } from "./controls.js";
 import { changeHold, createHold, entryOf, handOver, holdSeats, releaseHolds } from "./holding.js";
 import { nameSeats } from "./seating.js";
-import { isRefusal } from "./session.js";
+import { isRefusal, read } from "./session.js";
 import { nameAndDate } from "./zones.js";
 
 /** @typedef {import("./basket.js").Basket} Basket */
@@ -30,6 +30,34 @@ export const takenSeats = (error) => (error instanceof Refusal && error.problem.
   .map((/** @type {{seat_id: string}} */ one) => one.seat_id);
 
 /**
+ * Any standing place of a section will do, so a further date gets free ones for those that are
+ * taken. Returns whether it has got any.
+ * @param {Basket} basket @param {import("./basket.js").Source} date @param {string[]} taken
+ */
+async function swapPlaces(basket, date, taken) {
+  const { venue, fields } = basket, { show, presale } = date, lines = basket.lines(date);
+  const sectionOf = (/** @type {number} */ seat) => venue.sections[venue.sectionOf[seat]];
+  const lost = lines.filter(({ id, seat }) => taken.includes(id) && sectionOf(seat).standing);
+  if (lost.length === 0) return false;
+  const query = new URLSearchParams({
+    include: "availability", ...presale && { allotment: presale.allotment },
+    ...presale?.code && { code: presale.code },
+  });
+  const { availability } = await read(`/events/${show.event_id}/seatmap?${query}`);
+  const used = new Set(lines.map(({ id }) => id));
+  return lost.map(({ seat }) => {
+    const section = sectionOf(seat).id, prefix = section ? `${section}-` : "";
+    const id = [...availability.sections[section][""]]
+      .map((letter, index) => letter === "A" && prefix + (index + 1))
+      .find((one) => one && !used.has(one));
+    if (!id) return false;
+    used.add(id);
+    fields.places = { ...fields.places, [`${show.event_id}/${seat}`]: id };
+    return true;
+  }).every(Boolean);
+}
+
+/**
  * Holds the chosen seats on every date, or throws a `Mistake`. Seats that are gone on the map's own
  * date leave the basket, and the result says so.
  * @param {Basket} basket @returns {Promise<string>}
@@ -45,7 +73,9 @@ export async function holdBasket(basket) {
     try {
       await holdSeats(basket.slot(date), lines.map(({ id }) => id), tickets);
     } catch (error) {
-      const taken = takenSeats(error), names = nameSeats(venue, taken);
+      const taken = takenSeats(error);
+      if (date !== basket.source && await swapPlaces(basket, date, taken)) return holdBasket(basket);
+      const names = nameSeats(venue, taken);
       const reason = names ? `${names} isn’t free. Choose other seats, or leave this date out.`
         : whyNotHeld(error, date, lines.length);
       if (date !== basket.source) throw new Mistake(`${nameAndDate(date.show)}: ${reason}`);

@@ -14,30 +14,36 @@ import { moneyBack } from "./order.js";
 import { isReserved } from "./orders.js";
 import { nameSeats, numberOf, seatName } from "./seating.js";
 import { ask, mayUndo, read, refresh } from "./session.js";
+import { isPast } from "./status.js";
+import { onlyThisDate } from "./subscriptions.js";
 import { usedWarning } from "./used.js";
 
 /**
  * @typedef {import("./types.js").Order} Order
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Venue} Venue
+ * @typedef {import("./subscriptions.js").Dated} Dated
  */
 
 /**
  * @param {Order[]} orders from `withOrigins`
  * @param {Show} show @param {Venue} venue @param {boolean} isArchived
+ * @param {Dated[]} dates of the order's subscription, or only its own
  */
-export function correctionButtons(orders, show, venue, isArchived) {
+export function correctionButtons(orders, show, venue, isArchived, dates) {
   const [order] = orders, hasTickets = order.status === "confirmed" && !isArchived;
   const types = show.ticket_types.filter((one) => mayUndo(order) || !one.sellers_only);
   const hasChoice = types.some(({ id }) => order.seats.some((seat) => seat.ticket_type !== id));
+  const valid = dates.filter((one) => one.order.order_id === order.order_id
+    || one.order.status === "confirmed" && !isPast(one.show)).map((one) => one.order);
   return [
     hasTickets && show.status === "on_sale" && show.ticket_types.length > 1 && hasChoice
-      && button("Change ticket types", () => askForTypes(orders, show, venue, types)),
+      && button("Change ticket types", () => askForTypes(orders, show, venue, types, dates)),
     hasTickets && sendsMail && Boolean(order.holder?.email)
-      && button("Send again", () => sendAgain(order)),
+      && button("Send again", () => sendAgain(order, valid)),
     ...mayUndo(order) ? [
-      hasTickets && button("Reissue tickets", () => askToReissue(order, venue)),
-      order.amount > 0 && button("Refund an amount", () => askForAmount(orders, venue)),
+      hasTickets && button("Reissue tickets", () => askToReissue(order, venue, valid)),
+      order.amount > 0 && button("Refund an amount", () => askForAmount(orders, venue, dates)),
     ] : [],
   ];
 }
@@ -64,6 +70,7 @@ export function askForContact(shown, orders) {
   question("Change name or contact", [
     !isReserved(shown)
       && make("p", {}, "The tickets stay the same. To hand them to somebody else, reissue them."),
+    orders.length > 1 && make("p", {}, `This changes ${orders.length} dates of the subscription.`),
     Boolean(shown.open_refunds) && note("A refund that is owed stays with the former name."),
     holderEntries(fields), noteEntries(fields),
   ], { label: "Save", work });
@@ -75,38 +82,59 @@ export const noteEntries = (fields) => [
   entry("Note (optional)", bound(fields, "note", { maxLength: 250 })),
 ];
 
-/** @param {Order} order */
-async function sendAgain({ event_id: event, holder }) {
-  await ask("POST", `/events/${event}/resend`, { body: { email: holder?.email } });
+/** @param {Order} shown @param {Order[]} all */
+async function sendAgain({ holder }, all) {
+  for (const { event_id: event } of all) {
+    await ask("POST", `/events/${event}/resend`, { body: { email: holder?.email } });
+  }
   toast(`The tickets go to ${holder?.email}, unless they were sent again in the last ten minutes.`);
 }
 
-/** @param {Order} order @param {Venue} venue */
-async function askToReissue(order, venue) {
-  const { order_id: id, holder: former } = order;
-  const idempotencyKey = newKey(), keepsUser = input({ type: "checkbox" });
-  const fields = { ...former };
+/**
+ * Gives reissued orders the form of a subscription, which names their new holds.
+ * @param {Order[]} orders @param {Order["reference"]} reference
+ */
+async function joinDates(orders, reference) {
+  const holds = orders.map((one) => one.hold_id).join(" ");
+  for (const { order_id: id, metadata } of orders) {
+    const body = { reference, metadata: { ...metadata, sale_holds: holds } };
+    await ask("PATCH", `/orders/${id}`, { body });
+  }
+}
+
+/** @param {Order} order @param {Venue} venue @param {Order[]} valid its subscription's orders */
+async function askToReissue(order, venue, valid) {
+  const key = newKey(), keepsUser = input({ type: "checkbox" });
+  const coversAll = input({ type: "checkbox", checked: true }), fields = { ...order.holder };
+  const others = valid.filter((one) => one.order_id !== order.order_id);
   question("Reissue the tickets?", [
     make("p", {}, "The seats get new tickets with a new link. The old tickets stop working."),
+    others.length > 0 && choice(
+      `All ${valid.length} remaining dates. Otherwise the other dates keep their tickets`, coversAll),
     await usedWarning(order, venue), holderEntries(fields),
     choice("Also show the new tickets in the first buyer’s browser or account", keepsUser),
   ], {
     label: "Reissue", needsPress: true,
     async work() {
-      const wanted = {
+      const body = {
         // Anybody who has a user's session can list that user's tickets.
-        user_id: keepsUser.checked ? undefined : `box-office-${idempotencyKey}`,
-        holder: holderOf(fields),
+        user_id: keepsUser.checked ? undefined : `box-office-${key}`, holder: holderOf(fields),
       };
-      const { body } = await ask("POST", `/orders/${id}/reissue`, { body: wanted, idempotencyKey });
-      toast("Reissued. The buyer needs the new ticket.");
-      location.hash = `#order/${body.order_id}`;
+      /** @type {Order[]} */
+      const issued = [];
+      for (const { order_id: id } of [order, ...coversAll.checked ? others : []]) {
+        const options = { body, idempotencyKey: `${key}-${issued.length}` };
+        issued.push((await ask("POST", `/orders/${id}/reissue`, options)).body);
+      }
+      if (issued.length > 1) await joinDates(issued, order.reference);
+      toast(`Reissued. The buyer needs the new ticket${issued.length > 1 ? "s of all dates" : ""}.`);
+      location.hash = `#order/${issued[0].order_id}`;
     },
   });
 }
 
-/** @param {Order[]} orders from `withOrigins` @param {Venue} venue */
-async function askForAmount(orders, venue) {
+/** @param {Order[]} orders from `withOrigins` @param {Venue} venue @param {Dated[]} dates */
+async function askForAmount(orders, venue, dates) {
   const [{ order_id: id, currency }] = orders, idempotencyKey = newKey();
   const field = input({ id: "amount", inputMode: "decimal", required: true });
   const outcome = make("p", { role: "status" });
@@ -120,6 +148,7 @@ async function askForAmount(orders, venue) {
   };
   question("Refund an amount", [
     make("p", {}, "No ticket is cancelled."), await usedWarning(orders[0], venue),
+    onlyThisDate(dates),
     entry(`Amount (${currency})`, field), outcome,
   ], {
     label: "Refund", kind: ".danger",
@@ -134,9 +163,9 @@ async function askForAmount(orders, venue) {
 /**
  * Seats that get another type are exchanged for themselves.
  * @param {Order[]} orders from `withOrigins` @param {Show} show @param {Venue} venue
- * @param {import("./types.js").TicketType[]} offered
+ * @param {import("./types.js").TicketType[]} offered @param {Dated[]} dates
  */
-async function askForTypes(orders, show, venue, offered) {
+async function askForTypes(orders, show, venue, offered, dates) {
   const [order] = orders, types = show.ticket_types, place = `${show.event_id}/${order.order_id}`;
   // The exchange's view finishes or discards a booking that had no answer.
   const resume = () => { location.hash = `#exchange/${order.order_id}`; };
@@ -182,7 +211,7 @@ async function askForTypes(orders, show, venue, offered) {
   for (const { menu } of lines) menu.onchange = tell;
   tell();
   return question("Change ticket types", [
-    await usedWarning(order, venue),
+    await usedWarning(order, venue), onlyThisDate(dates),
     ...lines.map(({ seat, menu }) => entry(seatName(venue, numberOf(venue, seat)), menu)),
     payment, outcome,
   ], { label: "Change types", needsPress: true, work });

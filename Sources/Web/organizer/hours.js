@@ -23,8 +23,10 @@ function driftOf({ starts_at: start, time_zone: former, utc_offset_seconds: offs
  * @param {Show} show @param {number} ms
  */
 function move(show, ms) {
+  const later = (/** @type {string | null} */ time) =>
+    time && new Date(Date.parse(time) + ms).toISOString();
   const body = Object.fromEntries(/** @type {const} */ (["starts_at", "ends_at", "off_sale_at"])
-    .map((name) => [name, show[name] && new Date(Date.parse(show[name]) + ms).toISOString()]));
+    .map((name) => [name, later(show[name])]));
   return ask("PATCH", `/events/${show.event_id}`, { body });
 }
 

@@ -15,7 +15,7 @@ import { hallOf, nameSeats, numberOf, seatName, seatType, venueOf } from "./seat
 import {
   ask, isCashier, isRefusal, keep, mayUndo, passOn, read, refresh, takePassed, watch,
 } from "./session.js";
-import { datesCard, datesOfSale } from "./subscriptions.js";
+import { datesCard, datesOfSale, onlyThisDate } from "./subscriptions.js";
 import { Ticks } from "./ticks.js";
 import { admissionsOf, readOrder, usedWarning } from "./used.js";
 import { when } from "./zones.js";
@@ -26,6 +26,7 @@ import { when } from "./zones.js";
  * @typedef {import("./types.js").Show} Show
  * @typedef {import("./types.js").Venue} Venue
  * @typedef {import("./used.js").Admitted} Admitted
+ * @typedef {import("./subscriptions.js").Dated} Dated
  */
 
 /**
@@ -113,9 +114,10 @@ export async function showOrder(main, [id, occasion], signal) {
   const isAtTill = tillsShow?.event_id === order.event_id;
   /** @type {Show} */
   const show = isAtTill ? tillsShow : await read(`/events/${order.event_id}`, signal);
-  const [hall, orders, admitted, dates] = await Promise.all([hallOf(show, signal),
+  const [hall, orders, admitted] = await Promise.all([hallOf(show, signal),
     hasOrigins ? [order, ...earlier] : withOrigins(order, signal),
-    admissionsOf(order, show, signal), datesOfSale({ order, show }, signal)]);
+    admissionsOf(order, show, signal)]);
+  const dates = await datesOfSale({ order, show }, signal, orders);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
   let shown = "", isRefunding = false;
@@ -136,9 +138,9 @@ export async function showOrder(main, [id, occasion], signal) {
     draw(current, await moneyCards(current, show, signal, isAtTill));
   });
   const sold = dates.map((one) => one.order).filter(({ status }) => status === "confirmed");
-  // A subscriber's reservations are corrected together.
-  const renamed = isReserved(order) ? dates.map((one) => one.order).filter(isReserved)
-    : order.confirmed_at && order.seats.length > 0 && mayUndo(order) ? [order] : [];
+  const mayRename = (/** @type {Order} */ one) =>
+    isReserved(one) || one.confirmed_at && one.seats.length > 0 && mayUndo(one);
+  const renamed = mayRename(order) ? dates.map((one) => one.order).filter(mayRename) : [];
   fill(main,
     reservationCard(order, dates, venue) || occasion === "sold" && isValid && receipt(sold),
     make("div", {}, title(buyerOf(order), isValid && printLink(id)),
@@ -146,10 +148,11 @@ export async function showOrder(main, [id, occasion], signal) {
         make("a", { href: `#show/${show.event_id}/orders` }, show.name),
         ` · ${when(show.starts_at, show.time_zone)}`))),
     datesCard(dates), make("div.halves", {},
-      order.seats.length > 0 && seatsCard(orders, show, venue, admitted),
+      order.seats.length > 0 && seatsCard(orders, show, venue, admitted, dates),
       card("Details", details, make("div.actions", {},
         renamed.length > 0 && button("Change name or contact", () => askForContact(order, renamed)),
-        order.confirmed_at !== null && correctionButtons(orders, show, venue, !admitted)))),
+        order.confirmed_at !== null
+          && correctionButtons(orders, show, venue, !admitted, dates)))),
     accounts);
   document.getElementById("next-sale")?.focus();
 }
@@ -157,8 +160,9 @@ export async function showOrder(main, [id, occasion], signal) {
 /**
  * @param {Order[]} orders from `withOrigins`
  * @param {Show} show @param {Venue} venue @param {Admitted} admitted
+ * @param {Dated[]} dates
  */
-function seatsCard(orders, show, venue, admitted) {
+function seatsCard(orders, show, venue, admitted, dates) {
   const [order] = orders, isValid = order.status === "confirmed";
   const ticks = new Ticks(order.seats, "seat");
   function selected() {
@@ -180,7 +184,7 @@ function seatsCard(orders, show, venue, admitted) {
       time !== undefined && make("span.hint.below", {},
         time ? `Admitted at ${when(time, show.time_zone, {})}` : "Admitted"));
   });
-  const refund = () => askToRefund(orders, selected(), venue, !admitted);
+  const refund = () => askToRefund(orders, selected(), venue, !admitted, dates);
   // A list that scrolls must be reachable by keyboard, and a reservation's has no checkboxes.
   const list = make("ul.items.long", { tabIndex: isValid ? undefined : 0 }, lines);
   return card("Seats", make("div", {}, isValid && ticks.all, list), isValid && [
@@ -221,8 +225,9 @@ function facts(orders, show) {
 /**
  * @param {Order[]} orders from `withOrigins`
  * @param {PricedSeat[]} seats @param {Venue} venue @param {boolean} isArchived
+ * @param {Dated[]} dates
  */
-async function askToRefund(orders, seats, venue, isArchived) {
+async function askToRefund(orders, seats, venue, isArchived, dates) {
   const ids = seats.map((seat) => seat.seat_id);
   const [{ order_id: id, currency }] = orders, price = worth(seats);
   const fee = input({ id: "fee", inputMode: "decimal", placeholder: "0" });
@@ -255,6 +260,7 @@ async function askToRefund(orders, seats, venue, isArchived) {
   tell();
   question(`Refund ${counted(seats.length, "seat")}?`, [
     make("p", {}, nameSeats(venue, ids)), await usedWarning(orders[0], venue, ids),
+    onlyThisDate(dates),
     !isArchived && make("p", {}, "These tickets stop working, and their seats go on sale."),
     price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
   ], { label: "Refund", kind: ".danger", work });

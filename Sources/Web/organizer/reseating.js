@@ -113,7 +113,7 @@ async function seatsFor(staged, hold, signal) {
   const own = seats.venue.numbers(hold.seat_ids), follow = seats.follow.bind(seats);
   const mark = () => own.forEach((seat) => { seats.states[seat] = free; });
   mark();
-  seats.follow = (tell) => follow((what, data) => {
+  seats.follow = (tell) => follow((/** @type {string} */ what, /** @type {any} */ data) => {
     mark();
     tell(what, data);
   }, signal);

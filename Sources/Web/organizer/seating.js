@@ -162,7 +162,7 @@ export function seatPicker(staged, seats, choice, signal) {
     && { chooseAll, hint: `Drag over seats to select them. To move the map, ${way}.` };
   const view = new Hall(element, scene, { choose, enter, ...dragging }, signal);
   view.redraw(false);
-  const follow = () => seats.follow((what, /** @type {any} */ event) =>
+  const follow = () => seats.follow((/** @type {string} */ what, /** @type {any} */ event) =>
     (what === "event" && event.venue_id !== staged.hall.venue_id ? refresh() : view.update()),
   signal);
   const reprice = () => {

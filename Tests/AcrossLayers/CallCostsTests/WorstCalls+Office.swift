@@ -39,6 +39,14 @@ extension WorstCalls {
             ]
         case .listUserOrders: [Call(endpoint, "a full page", "/users/box/orders")]
         case .searchOrders: [Call(endpoint, "a full page", "/orders/search?q=box&limit=1000")]
+        case .suggestSeats:
+            [
+                Call(
+                    endpoint, "thirty dates",
+                    "/seat-suggestions?quantity=2&event_ids="
+                        + repeatElement(path(.sold, "").dropFirst(8), count: 30).joined(
+                            separator: ","))
+            ]
         case .readEventTotals: [Call(endpoint, "a stadium", path(.sold, "/totals?latest=100"))]
         case .listUserHolds:
             [Call(endpoint, "of many", path(.sold, "/reservations?user_id=box"))]

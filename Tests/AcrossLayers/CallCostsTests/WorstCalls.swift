@@ -49,7 +49,7 @@ struct WorstCalls {
             .refundOrder, .listUserOrders, .reportPayout, .reportDispute,
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue, .searchOrders,
-            .readEventTotals:
+            .readEventTotals, .suggestSeats:
             orders(endpoint)
         case .beginSession: [Call(endpoint, "one", "/sessions")]
         case .setShop: [Call(endpoint, "one", "/shop", #"{"name":"n@"}"#)]

@@ -33,7 +33,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund,
             .amendOrder, .reissueOrder, .refundOrder, .listOpenRefunds, .reportPayout,
-            .reportDispute, .searchOrders, .readEventTotals,
+            .reportDispute, .searchOrders, .readEventTotals, .suggestSeats,
         ],
         [401, 403, 200, 200, 403, 403, 200]
     ),

@@ -50,6 +50,7 @@ private let reads: [(Endpoint, Answer)] = [
     (.readOrder, .outcome(.order(Sample.orderView(), .first))),
     (.listUserOrders, .orders(OrderPage(orders: [Sample.orderView()], next: nil))),
     (.searchOrders, .orders(OrderPage(orders: [Sample.orderView()], next: nil))),
+    (.suggestSeats, .feature(.suggestedSeats(["P-A-1"]))),
     (.readEventTotals, .feature(.totals(EventTotals(event: Sample.orderView().event.content)))),
     (.listEventOrders, .eventOrders(Sample.eventOrders)),
     (.listEventPayments, .eventOrders(Sample.eventOrders)),

@@ -14,7 +14,6 @@ from ports import free_port
 from remote import Driver
 from scripted_nodes import Stage
 from swift_programs import build
-from till import Shop
 from two_groups import TwoGroups
 from wire import Server
 
@@ -89,11 +88,7 @@ def start_driver(request, folder, tls, proxy_port):
             command.append("asyncio")
         if language == "typescript":
             command = ["node", HERE / "driver.mjs", request.getfixturevalue("compiled")]
-        if language == "swift":
-            command = [request.getfixturevalue("swift_programs") / "till"]
-        # Foundation uses the environment's proxy, unless it is told otherwise.
-        exemption = {"no_proxy": "127.0.0.1"} if language == "swift" else {}
-        driver = Driver(command, environment | exemption)
+        driver = Driver(command, environment)
         driver.language = language
         yield driver
         driver.end()
@@ -104,25 +99,6 @@ def start_driver(request, folder, tls, proxy_port):
 @pytest.fixture(scope="module", params=["python", "typescript", ASYNCIO])
 def driver(request, start_driver):
     yield from start_driver(request.param)
-
-
-@pytest.fixture(scope="module", params=[
-    "python", "typescript", ASYNCIO, pytest.param("swift", marks=pytest.mark.slow)])
-def till_driver(request, start_driver):
-    yield from start_driver(request.param)
-
-
-@pytest.fixture
-def shop(till_driver, site):
-    shop = Shop(till_driver, site)
-    with Server(shop.serve) as server:
-        shop.url = server.url
-        shop.begin()
-        yield shop
-        if shop.abandoned:
-            till_driver.restart()
-    for connection in shop.abandoned:
-        connection.close()
 
 
 @pytest.fixture(scope="module")

@@ -3,8 +3,6 @@
 import { createInterface } from "node:readline";
 
 const holdfast = await import(`${process.argv[2]}/holdfast.js`);
-const baskets = await import(`${process.argv[2]}/holdfast-basket.js`);
-const tills = await import(`${process.argv[2]}/holdfast-till.js`);
 
 const warnings = [];
 console.warn = (message) => {
@@ -32,16 +30,6 @@ class StillClock {
   }
 }
 
-/** Each of its methods is a request to the test. */
-function tillOf(client) {
-  const ask = (name) => async (body) => {
-    const { json } = await client.call("POST", `/till/${name}`, { body });
-    if (json === "declined") throw new baskets.Declined();
-    return json;
-  };
-  return new Proxy({}, { get: (_, name) => ask(name.replace(/[A-Z]/, "_$&").toLowerCase()) });
-}
-
 const clients = new Map();
 const clocks = new Map();
 
@@ -65,10 +53,6 @@ async function perform(name, call, values) {
       throw Object.assign(error, { pages });
     }
   }
-  const [till, [sale, flag]] = [tillOf(client), values];
-  if (call === "sellBasket") return baskets.sellBasket(client, till, sale, { giveUp: flag });
-  if (call === "takePayment") return tills.takePayment(client, till, sale, { recheck: flag });
-  if (call === "payRefunds") return tills.payRefunds(client, till).then(() => null);
   const result = (await (call in client ? client : holdfast)[call](...values)) ?? null;
   if (call !== "call") return result;
   const { status, json = null, content } = result;

@@ -13,8 +13,6 @@ import sys
 import threading
 
 import holdfast
-import holdfast_basket
-import holdfast_till
 
 
 class StillClock(holdfast.Clock):
@@ -50,32 +48,6 @@ def follow(client, count, *arguments):
     return pages
 
 
-class Till:
-    """Each of its methods is a request to the test."""
-
-    def __init__(self, client):
-        self.client = client
-
-    def __getattr__(self, name):
-        def ask(value):
-            if (result := self.client.call("POST", f"/till/{name}", value).json) == "declined":
-                raise holdfast_basket.Declined
-            return result
-
-        return ask
-
-
-class AsyncTill(Till):
-    def __getattr__(self, name):
-        async def ask(value):
-            answer = await self.client.call("POST", f"/till/{name}", value)
-            if answer.json == "declined":
-                raise holdfast_basket.Declined
-            return answer.json
-
-        return ask
-
-
 class Awaited:
     """An `AsyncClient` that looks like a `Client`. One event loop makes all calls."""
 
@@ -96,21 +68,7 @@ def wait(awaitable):
     return asyncio.run_coroutine_threadsafe(awaitable, loop).result()
 
 
-def with_till(module, name, client, *arguments, **options):
-    if isinstance(client, Awaited):
-        function = getattr(module, f"{name}_async")
-        return wait(function(client.client, AsyncTill(client.client), *arguments, **options))
-    return getattr(module, name)(client, Till(client), *arguments, **options)
-
-
-SPECIAL_CALLS = {
-    "changes": follow, "call": general,
-    "sellBasket": lambda client, basket, give_up: with_till(
-        holdfast_basket, "sell_basket", client, basket, give_up=give_up),
-    "takePayment": lambda client, purchase, recheck: with_till(
-        holdfast_till, "take_payment", client, purchase, recheck=recheck),
-    "payRefunds": lambda client: with_till(holdfast_till, "pay_refunds", client),
-}
+SPECIAL_CALLS = {"changes": follow, "call": general}
 
 
 def invoke(client, call, arguments):

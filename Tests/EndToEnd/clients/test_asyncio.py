@@ -10,9 +10,8 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import anyio
 import holdfast
-import holdfast_basket
-import holdfast_till
 import pytest
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
 from commands import run
@@ -27,19 +26,6 @@ trace = contextvars.ContextVar("trace")
 def machine():
     with Machine("A") as machine:
         yield machine
-
-
-@pytest.fixture
-def await_threads(monkeypatch):
-    """A function that blocks until the calls' threads have ended, and so can send nothing more."""
-    def work(job, *arguments):
-        threads.append(threading.current_thread())
-        real(job, *arguments)
-
-    threads, real = [], holdfast._Job._work
-    monkeypatch.setattr(holdfast._Job, "_work", work)
-    return lambda: wait_until(lambda: threads and not any(one.is_alive() for one in threads),
-                              "the end of the calls' threads")
 
 
 def run_loop(coroutine):
@@ -68,16 +54,7 @@ def test_both_clients_have_the_same_calls_and_arguments():
         if inspect.isgeneratorfunction(blocking):
             assert inspect.isasyncgenfunction(awaited)
         else:
-            assert inspect.iscoroutinefunction(awaited) and awaited.__wrapped__ is blocking
-
-
-@pytest.mark.parametrize("module", [holdfast_basket, holdfast_till])
-def test_each_function_for_a_till_has_an_asynchronous_twin(module):
-    assert functions(module.AsyncTill) == functions(module.Till)
-    # Only the types of the client and the till differ.
-    rest = {name: parameters[2:] for name, parameters in functions(module).items()}
-    assert rest == {name + end: parameters for name, parameters in rest.items()
-                    for end in ("", "_async") if not name.endswith("_async")}
+            assert inspect.iscoroutinefunction(awaited) and blocking.__wrapped__ is awaited
 
 
 def test_mypy_accepts_right_calls_and_rejects_wrong_ones():
@@ -104,7 +81,7 @@ def test_400_waiting_calls_block_neither_the_loop_nor_its_threads_nor_another_ca
 @pytest.mark.parametrize(("module", "name"), [
     (socket, "getaddrinfo"), (ssl, "_create_default_https_context")], ids=["lookup", "authorities"])
 def test_a_call_that_is_cancelled_while_it_connects_sends_nothing(
-        module, name, tls, folder, monkeypatch, await_threads):
+        module, name, tls, folder, monkeypatch):
     def hang(*arguments, **options):
         has_begun.set()
         assert may_end.wait(PATIENCE_SECONDS)
@@ -123,11 +100,10 @@ def test_a_call_that_is_cancelled_while_it_connects_sends_nothing(
     monkeypatch.setattr(module, name, hang)
     with Machine("A", tls=tls) as machine:
         run_loop(main())
-        await_threads()
     assert machine.calls == ["/orders/ord_1"]
 
 
-def test_a_cancelled_call_closes_only_its_own_connection(machine, await_threads, monkeypatch):
+def test_a_cancelled_call_closes_only_its_own_connection(machine, monkeypatch):
     def answer(path):
         if path == "/orders/first":
             both_arrived.wait()
@@ -143,7 +119,6 @@ def test_a_cancelled_call_closes_only_its_own_connection(machine, await_threads,
         await until(lambda: machine.calls[2:])
         call.cancel()
         await until(is_closed.is_set)
-        await_threads()
         await client.order("last")
 
     both_arrived, is_closed = threading.Barrier(2), threading.Event()
@@ -154,7 +129,7 @@ def test_a_cancelled_call_closes_only_its_own_connection(machine, await_threads,
     assert len(set(machine.connections)) == 2
 
 
-def test_a_call_that_is_cancelled_between_attempts_ends_at_once(machine, await_threads, caplog):
+def test_a_call_that_is_cancelled_between_attempts_ends_at_once(machine, caplog):
     async def main():
         trace.set("trace-1")
         call = asyncio.create_task(AsyncClient([machine.url], timeout=2 * HOUR).order("ord_1"))
@@ -166,80 +141,33 @@ def test_a_call_that_is_cancelled_between_attempts_ends_at_once(machine, await_t
     machine.before_answer = lambda path: (429, {"Retry-After": str(HOUR)})
     try:
         run_loop(main())
-        await_threads()
     finally:
         caplog.handler.filters.clear()
     assert (machine.calls, traces) == (["/orders/ord_1"], ["trace-1"])
 
 
-def test_a_cancelled_call_makes_no_further_attempt_while_the_loop_is_busy(machine, await_threads):
+def test_calls_start_no_threads(machine, monkeypatch):
     async def main():
-        call = asyncio.create_task(AsyncClient([machine.url], timeout=HOUR).order("ord_1"))
-        await until(lambda: machine.calls)
-        call.cancel()
+        client = AsyncClient([machine.url.replace("localhost", "127.0.0.1")])
+        await asyncio.gather(*(client.order(f"ord_{number}") for number in range(50)))
+
+    spawned = []
+    machine.socket.listen(50)
+    monkeypatch.setattr(holdfast, "_spawn", lambda *work: spawned.append(work))
+    monkeypatch.setattr(asyncio, "to_thread", lambda *work: spawned.append(work))
+    run_loop(main())
+    assert (len(machine.calls), spawned) == (50, [])
+
+
+def test_a_call_ends_under_anyio_which_cancels_again_at_every_await(machine):
+    async def main():
+        async with anyio.create_task_group() as group:
+            group.start_soon(AsyncClient([machine.url], timeout=HOUR).order, "ord_1")
+            await until(lambda: machine.calls)
+            group.cancel_scope.cancel()
         is_cancelled.set()
-        await_threads()  # Blocks the loop, so the task hasn't seen its cancellation yet.
 
     is_cancelled = threading.Event()
     machine.before_answer = lambda path: is_cancelled.wait() and (503, {})
     run_loop(main())
     assert machine.calls == ["/orders/ord_1"]
-
-
-class Till:
-    """Its database blocks, and has a sale to charge. The provider answers only the second time."""
-
-    def __init__(self, basket):
-        self.sale, self.threads, self.charging_tasks = basket | {"step": "charging"}, set(), []
-
-    def load(self, key):
-        self.threads.add(threading.current_thread())
-        return self.sale
-
-    def save(self, sale):
-        self.sale = sale
-
-    async def charge(self, sale):
-        self.charging_tasks.append(asyncio.current_task())
-        if self.charging_tasks[1:]:
-            raise holdfast_basket.Declined
-        await asyncio.Event().wait()
-
-
-def test_a_sale_that_is_cancelled_during_its_charge_is_finished_by_the_next_call(
-        machine, await_threads):
-    async def main():
-        client = AsyncClient([machine.url])
-        call = asyncio.create_task(holdfast_basket.sell_basket_async(client, till, basket))
-        await until(lambda: till.charging_tasks)
-        call.cancel()
-        await until(await_threads)
-        assert call.cancelled() and till.sale["step"] == "charging"
-        sale = await holdfast_basket.sell_basket_async(client, till, basket)
-        assert (sale["step"], sale["failure"]) == ("undone", "declined")
-        assert till.charging_tasks == [call, asyncio.current_task()]
-        assert threading.current_thread() not in till.threads
-
-    basket = {"key": "k", "user_id": "ann", "parts": []}
-    till = Till(basket)
-    run_loop(main())
-
-
-def test_a_cancelled_sale_ends_only_after_the_tills_blocking_method(machine):
-    """Otherwise that method could overwrite what the next call saves."""
-    async def main():
-        client = AsyncClient([machine.url])
-        call = asyncio.create_task(holdfast_basket.sell_basket_async(client, till, basket))
-        await until(has_begun.is_set)
-        call.cancel()
-        for _ in range(10):
-            await asyncio.sleep(0)
-        is_done_early = call.done()
-        may_end.set()
-        await until(call.done)
-        assert call.cancelled() and not is_done_early
-
-    basket = {"key": "k", "user_id": "ann", "parts": []}
-    till, has_begun, may_end = Till(basket), threading.Event(), threading.Event()
-    till.load = lambda key: has_begun.set() or may_end.wait() and till.sale
-    run_loop(main())

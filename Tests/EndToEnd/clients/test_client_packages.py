@@ -104,10 +104,10 @@ def test_pip_installs_a_typed_wheel_that_runs_the_guides_tests(
     pip("wheel", "--wheel-dir", tmp_path, CLIENTS / "python")
     pip("--python", python[0], "install", "--no-index", *tmp_path.glob("holdfast_client-*.whl"))
     assert hold_seats(*python, "shop.py") == "held"
-    run(*python, "-c", "from holdfast_basket import sell_basket; import holdfast_till")
+    without = attempt(*python, "-c", "import holdfast; holdfast.AsyncClient(['http://a'])")
+    assert "holdfast-client[async]" in without.stdout
     markers = tmp_path.glob("venv/lib/*/site-packages/*/py.typed")
-    assert {marker.parent.name for marker in markers} == {
-        "holdfast", "holdfast_basket", "holdfast_till"}
+    assert {marker.parent.name for marker in markers} == {"holdfast"}
     # The environment has no pytest, so this one borrows its packages.
     [packages] = tmp_path.glob("venv/lib/*/site-packages")
     output = run_guide(tmp_path, "python", ["conftest.py", "test_shop.py"], sys.executable, "-m",
@@ -134,13 +134,10 @@ def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(
     (node_project / "shop.js").write_text(JAVASCRIPT_PROGRAM.replace("MODULE", "holdfast-client"))
     assert hold_seats("node", "shop.js") == "held"
     assert "pass 1\n" in run_guide(node_project, "js", ["shop.test.mjs"], "node", "--test")
-    basket = 'import { sellBasket } from "holdfast-client/basket";'
-    basket += 'import { takePayment } from "holdfast-client/till";'
-    run("node", "--input-type=module", "-e", basket, cwd=node_project)
 
     # The misspelt field must be the only error: it shows that the types are found and enforced.
     program = TYPESCRIPT_PROGRAM.replace("MODULE", "holdfast-client")
-    (node_project / "typed.ts").write_text(basket + program + "hold.statsu;")
+    (node_project / "typed.ts").write_text(program + "hold.statsu;")
     [error] = attempt(*TSC, "--noEmit", "typed.ts", cwd=node_project).stdout.splitlines()
     assert "'statsu' does not exist on type 'Hold'" in error
 

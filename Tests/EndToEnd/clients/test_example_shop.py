@@ -434,7 +434,7 @@ def test_a_guest_who_logs_in_at_the_checkout_keeps_the_hold_and_gets_the_order(s
     (50, None, True), (51, None, False), (1, {"order_id": "ord_1"}, False)])
 def test_a_charge_names_its_seats_if_stripe_takes_them(count, exchange, names_seats):
     seats = [f"STALLS-{number:02}" for number in range(count)]
-    metadata = money.describe({"payment_id": "pay_1", "event_id": "evt_1", "user_id": "ann",
-                               "seat_ids": seats, "exchange": exchange})
+    metadata = money.describe([{"payment": {"payment_id": "pay_1"}, "event_id": "evt_1",
+                                "user_id": "ann", "seat_ids": seats, "exchange": exchange}])
     named = {"event_id": "evt_1", "user_id": "ann", "seat_ids": " ".join(seats)}
     assert metadata == {"payment_id": "pay_1"} | (named if names_seats else {})

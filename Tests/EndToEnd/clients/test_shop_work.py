@@ -10,7 +10,7 @@ import uuid
 import jwt
 import pytest
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
-from commands import attempt, run
+from commands import run
 from remote import Client, expect
 from standardwebhooks import Webhook
 from two_groups import PRICE, SELLER_KEY, TOKEN_SECRET
@@ -18,7 +18,6 @@ from two_groups import PRICE, SELLER_KEY, TOKEN_SECRET
 SEAT = {"seat_ids": ["S-A-1"]}
 SECRET, OTHER_SECRET = (f"whsec_{base64.b64encode(byte * 32).decode()}" for byte in (b"\xfe", b"b"))
 SENT_AT = 1_800_000_000
-TILL_PAGE = "../Reference/MoneySteps.md"
 
 
 @pytest.fixture
@@ -186,41 +185,18 @@ def code_in(guide, word):
     return code
 
 
-def example(guide, word, site):
-    """The command that runs the till's job, and then the guide's example."""
-    return [sys.executable, "-c", f"""
-import os, sys
-sys.path[:0] = "{ROOT}/Sources/Clients/python", "{ROOT}/Tests/EndToEnd/support"
-import holdfast, till_shop
-nodes, events, event_id, basket = ["{site.url}"], sys.argv[1:], sys.argv[1], "basket"
-client = holdfast.Client(nodes, "{SELLER_KEY}", timeout={PATIENCE_SECONDS})
-class Provider:
-    def charge(self, card, amount, currency, key):
-        return os._exit(9) if "CRASH" in os.environ else f"ch_{{key}}"
-    def find_charge(self, key):
-        return None
-till, card = till_shop.Till("shop.db", Provider()), "good"
-key, user_id, hold_id, amount = "form", "ann", sys.argv[1], {PRICE}
-{code_in(TILL_PAGE, "pay_refunds")}
-{code_in(guide, word)}"""]
-
-
 def test_the_guides_token_holds_seats(site, tmp_path):
     (tmp_path / "shop-1-secret").write_text(TOKEN_SECRET)
-    command = example("Clients.md", "sign_token", site)
-    assert run(*command, site.show(0), cwd=tmp_path) == "customer-17\n"
+    program = f"""import sys
+sys.path.insert(0, "{ROOT}/Sources/Clients/python")
+nodes, event_id, basket = ["{site.url}"], "{site.show(0)}", "basket"
+{code_in("Clients.md", "sign_token")}"""
+    assert run(sys.executable, "-c", program, cwd=tmp_path) == "customer-17\n"
 
 
-def test_the_tills_page_sells_a_hold(site, tmp_path):
-    command = example(TILL_PAGE, "lock_seconds", site)
-    assert run(*command, site.hold(site.show(0), "S-A-1"), cwd=tmp_path) == "sold\n"
-
-
-def test_the_guides_season_is_finished_by_the_next_process(site, tmp_path):
-    events = [site.show(0), site.show(1)]
-    command = example("SeveralShows.md", "take_payment", site) + events
-    assert attempt("env", "CRASH=1", *command, cwd=tmp_path).returncode == 9
-    assert run(*command, cwd=tmp_path) == f"sold {4 * PRICE} 0\n"
-    for event in events:
-        orders = site.ask("GET", f"/events/{event}/orders")["data"]
-        assert [order["status"] for order in orders] == ["confirmed"] * 2
+def test_seats_are_suggested_in_any_group(connect, site):
+    event, shop = site.show(1), connect(SELLER_KEY)
+    site.hold(event, "S-A-3")
+    pick = {"sections": ["S"], "together": True, "price_max": PRICE}
+    assert shop.do("suggestSeats", [event], 3, pick) == ["S-A-4", "S-A-5", "S-A-6"]
+    expect(shop.attempt("suggestSeats", [event], 4, pick), code="seats_unavailable")

@@ -1,8 +1,9 @@
 """Random sales through two servers of the example shop and the stand-in for Stripe.
 
 Servers die at random lines, notices are lost, late and repeated, debits take three days, refunds
-fail, buyers change their seats, and banks send inquiries and take money back. Even seeds add
-refunds from the dashboard and one restore.
+fail, buyers change their seats, and banks send inquiries and take money back. Some buy a season of
+three dates, of which one is cancelled. Staff reissue and exchange tickets. Even seeds add refunds
+from the dashboard and one restore.
 
 A buyer who pays in time must keep the seats without any notice. At the end, `holdfast reconcile`
 must name exactly the charges on which Stripe and the ledger disagree.
@@ -20,6 +21,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import pytest
+from cluster import wait_until
 from dev import DAY
 from example_site import Site
 from holdfast import Problem
@@ -37,6 +39,10 @@ class Sale:
         losses = random.Random(f"losses {seed}")
         site.loses_notice = lambda: losses.random() < 0.15
         self.event = site.node.event(starts_at=site.node.later(999 * DAY))
+        venue = site.node.admin.event(self.event)["venue_id"]
+        self.events = [self.event] + [
+            site.node.event(venue_id=venue, starts_at=site.node.later(999 * DAY)) for _ in range(2)]
+        self.dates = list(self.events)
         self.browsers = [site.log_in(f"customer-{number}") for number in range(4)]
         self.open_pages, self.notices, self.delivered = [], [], []
         self.seats = [f"S-A-{number}" for number in range(1, 41)]
@@ -92,10 +98,21 @@ class Sale:
         if self.random.random() < 0.15 or self.pay() == "debit":
             self.wanted.append(seats)
 
+    def check_out_a_season(self):
+        browser = self.random.choice(self.browsers)
+        checkout = self.site.hold_season(browser, self.dates, self.random.randint(1, 2))
+        if checkout.startswith("/holds/"):
+            self.open_page(browser, checkout)
+            self.counts["seasons"] += 1
+            if self.random.random() < 0.15 or self.pay() == "debit":
+                hold = self.admin.read_hold(checkout.removeprefix("/holds/").split(",")[0])
+                self.wanted.append(hold["seat_ids"])
+
     def open_page(self, browser, checkout):
-        amount = self.admin.read_hold(checkout.removeprefix("/holds/"))["amount"]
-        post = partial(self.site.post, checkout, {"amount": amount}, browser)
-        answers = self.on_servers(post, 45) or [post()]
+        holds = checkout.removeprefix("/holds/").split(",")
+        amounts = [self.admin.read_hold(hold)["amount"] for hold in holds]
+        post = partial(self.site.post, checkout, {"amount": amounts}, browser)
+        answers = self.on_servers(post, 45 * len(holds)) or [post()]
         (page,) = {answer.headers["Location"] for answer in answers}
         if (browser, page) not in self.open_pages:
             self.open_pages.append((browser, page))
@@ -116,13 +133,17 @@ class Sale:
     def leave_page(self, browser, payment, is_paid):
         """Half of the buyers never reach the shop's landing page."""
         order_id = re.search(r"ord_\w+", payment.headers["Location"])[0]
-        locked = [one["order_id"] for one in self.admin.event_orders(self.event, status="pending")]
-        is_in_time = is_paid and order_id in locked
+        locked = [one["order_id"] for one in self.all_orders("pending")]
+        is_in_time = is_paid and order_id in locked and self.is_single(order_id)
         if self.random.random() < 0.5:
             landing = self.site.land(browser, payment)
             assert "is confirmed" in landing.text or not is_in_time
         elif is_in_time:
             self.paid_in_time.append(order_id)
+
+    def is_single(self, order_id):
+        """A season that is paid in time is still undone if one of its dates is cancelled."""
+        return "metadata" not in self.admin.order(order_id)
 
     # Stripe, the shop and time
 
@@ -161,13 +182,41 @@ class Sale:
 
     # Staff
 
+    def all_orders(self, status=None):
+        return [order for event in self.events
+                for order in self.admin.event_orders(event, status=status)]
+
     def orders(self):
-        return self.admin.event_orders(self.event, status="confirmed")
+        return self.all_orders("confirmed")
+
+    def charge_of(self, order):
+        while "exchange" in order:
+            order = self.admin.order(order["exchange"]["order_id"])
+        return order["payment"]["reference"]
+
+    def cancel_a_date(self):
+        if self.dates[2:]:
+            self.admin.call("PATCH", f"/events/{self.dates.pop()}", {"status": "cancelled"})
+            wait_until(lambda: not self.admin.event_orders(self.events[2], status="confirmed"))
+
+    def replace_tickets(self):
+        for order in self.some([one for one in self.orders() if not one["refunded"]]):
+            key = order["order_id"]
+            returned = {"order_id": key, "seat_ids": order["seat_ids"]}
+            if self.random.random() < 0.5:
+                self.admin.reissue(order["order_id"], key=key, user_id=f"friend-{key}")
+            else:
+                hold = self.admin.hold(
+                    order["event_id"], key=key, user_id=order["user_id"], exchange=returned,
+                    pick={"quantity": len(order["seat_ids"]), "together": False})
+                self.admin.buy(hold["hold_id"], key=key)
+            self.counts["replaced orders"] += 1
 
     def give_back(self):
         for order in self.some(self.orders()):
-            charge, seats = order["payment"]["reference"], order["seat_ids"]
-            if self.promised[charge] == 0 and self.random.random() < 0.4:
+            charge, seats = self.charge_of(order), order["seat_ids"]
+            is_plain = "metadata" not in order and "exchange" not in order
+            if is_plain and self.promised[charge] == 0 and self.random.random() < 0.4:
                 self.admin.refund(order["order_id"], key="goodwill", amount=GOODWILL)
                 self.promised[charge] = GOODWILL // len(seats)
             else:
@@ -202,9 +251,9 @@ class Sale:
     def histories(self):
         """What the cluster knows about each payment."""
         histories = {order["payment"]["payment_id"]: [self.admin.order(order["order_id"])]
-                     for order in self.admin.event_orders(self.event)}
+                     for order in self.all_orders() if order["payment"]}
         for row in self.admin.ledger():
-            histories[row["payment_id"]].append(row)
+            histories.setdefault(row["payment_id"], []).append(row)
         return histories
 
     def restore(self):
@@ -225,7 +274,8 @@ class Sale:
     def play(self, step_count, has_disasters):
         steps = {self.check_out: 30, self.pay: 3, self.deliver_notices: 16, self.run_job: 14,
                  self.give_back: 18, self.transfer: 3, self.pass_minutes: 6, self.pass_days: 4,
-                 self.decide_a_dispute: 4, self.refund_in_dashboard: 2 * has_disasters}
+                 self.decide_a_dispute: 4, self.refund_in_dashboard: 2 * has_disasters,
+                 self.check_out_a_season: 10, self.replace_tickets: 4, self.cancel_a_date: 1}
         plan = self.random.choices(list(steps), list(steps.values()), k=step_count)
         if has_disasters:
             moment = self.random.randrange(step_count // 2, step_count)
@@ -270,7 +320,7 @@ class Sale:
 
     def excuses(self):
         return self.excused | {one["id"] for one in self.site.stripe_list("payment_intents")
-                               if one["metadata"]["payment_id"] in self.lost_payments}
+                               if self.lost_payments & set(sum(one["metadata"].items(), ()))}
 
     def differences(self):
         ledger, nets = self.admin.ledger(), self.stripes_nets()
@@ -285,10 +335,15 @@ class Sale:
         """Without reading the ledger: everybody has paid for exactly the seats that they have."""
         seats = defaultdict(list)
         for order in self.orders():
-            seats[order["payment"]["reference"]] += order["seat_ids"]
+            own = [(order["event_id"], seat) for seat in order["seat_ids"]]
+            seats[self.charge_of(order)] += own
         sold = sum(seats.values(), [])
         assert len(sold) == len(set(sold))
-        assert self.admin.event_orders(self.event, status="pending") == []
+        assert self.all_orders("pending") == []
+        # A charge that has failed to buy a date has kept none of the others.
+        for order in self.all_orders("failed"):
+            charge = order["payment"].get("reference")
+            assert charge in self.excuses() or charge not in seats, charge
         nets = self.stripes_nets()
         charged_back = {charge for name, _, charge in self.stripes_rows() if name[:3] == "dp_"}
         assert seats.keys() <= nets.keys()
@@ -316,7 +371,7 @@ class Sale:
             "lost notices": sum(self.site.is_lost.values()), "differences": len(differences),
             "excused": len(self.excuses()),
             "too late": sum(order["payment"]["status"] == "succeeded"
-                            for order in self.admin.event_orders(self.event, status="failed"))})
+                            for order in self.all_orders("failed"))})
         print("summary", json.dumps(self.counts))
         self.check_reconcile(differences)
         assert self.counts["kills"] and self.counts["payment"]

@@ -2,7 +2,7 @@
 
 Each request gets a new process, which dies after as many lines of the shop's code as the header
 `Die-After` says. `Clock-Lead` sets the shop's clock ahead, in seconds. With `Clock-Step`, it also
-gains that much whenever the shop reads it.
+gains that much whenever the shop reads it. With `Stripe-Fails`, a new page gets 500.
 
 The job runs only on request. `POST /job` runs it once, and answers how often it has called Stripe.
 `POST /start` does what a new server does before it first waits. `POST /commands/NAME` is a command.
@@ -31,7 +31,7 @@ def die_after(line_count):
             os._exit(9)
         return count
 
-    files = {shop.__file__, shop.money.__file__}
+    files = {shop.__file__, shop.money.__file__, shop.basket.__file__}
     sys.settrace(lambda frame, *_: count if frame.f_code.co_filename in files else None)
 
 
@@ -41,6 +41,8 @@ def respond(environment, start_response):
     leads = itertools.count(*(int(environment.get(f"HTTP_CLOCK_{name}", 0))
                               for name in ("LEAD", "STEP")))
     shop.time = lambda: time.time() + next(leads)
+    if "HTTP_STRIPE_FAILS" in environment:
+        stripe.checkout.Session.create = mock.Mock(side_effect=stripe.APIError("", http_status=500))
     if environment["PATH_INFO"] == "/job":
         client = stripe.default_http_client
         with mock.patch.object(client, "request", wraps=client.request) as calls:

@@ -8,12 +8,14 @@ import hashlib
 import hmac
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 import threading
 import time
 import uuid
+from collections import defaultdict
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
@@ -51,6 +53,13 @@ def stripes_export(url):
                      "Paid", one["payment_id"], "",
                      *(one["metadata"].get(key, "") for key in keys)])
     return "".join(",".join(row) + "\n" for row in rows)
+
+
+def fields_of(page):
+    fields = defaultdict(list)
+    for name, value in re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', page):
+        fields[name].append(value)
+    return fields
 
 
 class Mailbox(BaseHTTPRequestHandler):
@@ -144,6 +153,18 @@ class Site:
         """Returns the path of the checkout, or of the event if the seats are taken."""
         form = {"key": uuid.uuid4().hex, "seat": seats}
         return self.post(f"/events/{event}", form, browser).headers["Location"]
+
+    def hold_season(self, browser, events, quantity):
+        """Returns the path of the checkout, or another one if there are no such seats."""
+        query = {"event": events, "quantity": quantity}
+        page = browser.get(f"{self.servers[0]}/season", params=query)
+        form = fields_of(page.text)
+        return self.post("/season", form, browser).headers["Location"] if "seat" in form else "/"
+
+    def check_out(self, browser, checkout, **options):
+        """Presses "Pay"."""
+        form = fields_of(browser.get(self.servers[0] + checkout).text)
+        return self.post(checkout, form, browser, **options)
 
     def pay(self, page, method="visa"):
         assert page.startswith(self.stripe_url)

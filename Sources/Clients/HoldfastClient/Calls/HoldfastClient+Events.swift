@@ -16,10 +16,25 @@ extension HoldfastClient {
         try await document(Call("GET", ["events", id]))
     }
 
+    /// Finds the best seats that are free on all these dates, and holds nothing.
+    /// - Returns: the seats' ids.
+    public func suggestSeats(for events: [String], pick: HoldFields.Pick) async throws -> [String] {
+        let query: [String: String?] = [
+            "event_ids": events.joined(separator: ","), "quantity": "\(pick.quantity)",
+            "sections": pick.sections?.joined(separator: ","), "category": pick.category,
+            "price_min": pick.priceMin?.description, "price_max": pick.priceMax?.description,
+            "together": pick.together?.description, "accessible": pick.accessible?.description,
+        ]
+        let group = events.first.map(Self.group(of:))
+        let call = Call("GET", ["seat-suggestions"], query: query).to(
+            group: group == 0 ? nil : group)
+        return (try await document(call) as [String: [String]])["seat_ids"] ?? []
+    }
+
     /// Reads which seats of an event are available. The map may lag behind the latest holds.
     /// - Parameters:
     ///   - event: the event's id.
-    ///   - withLayout: whether to include the sections, rows and seats. They never change, so
+    ///   - withLayout: whether to include the sections, rows and seats. They rarely change, so
     ///     pass `false` when you refresh a map.
     ///   - allotment: the name of an allotment, to see which of its seats are available.
     ///   - code: the allotment's code, if it has one.

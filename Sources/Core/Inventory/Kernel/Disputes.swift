@@ -134,7 +134,7 @@ extension EventShard {
     }
 
     /// A seller's dispute above its payment's amount may be a typo. It only gets a warning, because
-    /// one charge can pay for several orders.
+    /// the charge may also have paid for something outside this cluster.
     private func receipt(for command: ObserveDispute, _ index: PaymentIndex) -> Outcome {
         let paid = payments[index].row.amount
         guard command.charge != nil, command.dispute.amount > paid else { return .done }

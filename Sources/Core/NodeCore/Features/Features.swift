@@ -26,6 +26,7 @@ package enum FeatureRead: Sendable {
     indirect case lookup(OrderLookup)
     /// With the event's newest `latest` orders.
     case totals(EventID, latest: Int)
+    indirect case suggestion(SeatSuggestion)
 }
 
 /// Answers that only features' reads have.
@@ -45,6 +46,7 @@ package enum FeatureAnswer: Sendable {
     indirect case ledger(LedgerPage)
     case openRefunds(OpenRefundPage)
     indirect case totals(EventTotals)
+    case suggestedSeats([String])
 }
 
 extension NodeCore {
@@ -67,6 +69,7 @@ extension NodeCore {
             .feature(.openRefunds(inventory.openRefunds(query, in: organization)))
         case .lookup(let lookup): read(lookup, in: organization)
         case .totals(let event, let latest): read(totalsOf: event, latest: latest)
+        case .suggestion(let wanted): read(wanted, in: organization)
         }
     }
 

@@ -29,6 +29,18 @@ extension NodeCore {
         }
     }
 
+    func read(_ wanted: SeatSuggestion, in organization: String?) -> Answer {
+        let isKnown = wanted.events.allSatisfy {
+            isOurs($0) && Owner.isVisible(inventory.owner(of: $0), to: organization)
+        }
+        guard isKnown else { return .outcome(.refused(.notFound(.event))) }
+        do {
+            return .feature(.suggestedSeats(try inventory.seats(for: wanted)))
+        } catch {
+            return .outcome(.refused(error))
+        }
+    }
+
     /// Called with each tick. A node that has been idle for two seconds indexes its new orders, so
     /// that the next lookup needn't wait.
     mutating func indexOrdersIfIdle() {

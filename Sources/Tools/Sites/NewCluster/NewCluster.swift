@@ -261,7 +261,7 @@ package struct NewCluster {
         \(mapSettings)\(watchSettings)\(shopSettings)
             // Rate limits. Those by address apply only to callers without a key.
             "limits": [
-                { "calls": "holds", "by": "user", "quota": 20, "window_seconds": 60 },
+                { "calls": "holds", "by": "user", "quota": 100, "window_seconds": 300 },
                 { "calls": "joins", "by": "user", "quota": 30, "window_seconds": 60 },
                 { "calls": "joins", "by": "address", "quota": 1000, "window_seconds": 600 },
                 { "calls": "wishes", "by": "user", "quota": 30, "window_seconds": 3600 },

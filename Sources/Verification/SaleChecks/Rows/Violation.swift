@@ -50,6 +50,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case chargeIsNamed = "a payment names the charge that was its money"
         case refundIsNamed = "a refund comes from the payment that it names"
         case pastShowsUnsold = "late money buys a show only until it is over"
+        case disputeIsSpread = "a dispute is spread over its charge's payments"
         case cashUndisputed = "no bank takes cash back"
         case correctionsStay = "an exchange keeps a corrected address"
         case refundOrderStays = "an exchange keeps the sequence of refunds"

@@ -130,7 +130,8 @@ struct ExchangeAudit {
     private func fareFlaws(of hold: HoldRow, _ event: CreateEvent, _ facts: EntryFacts) -> [String]
     {
         guard let own = terms[RowKey(shard: hold.id.shard, number: hold.number)], !own.isReissue,
-            let layout = facts.layout(event.venue)
+            // `HallAudit` compares a hold with the one that it replaces.
+            facts.options[hold.id]?.replaced == nil, let layout = facts.layout(event.venue)
         else { return [] }
         let choices = facts.options[hold.id]?.fares ?? []
         var flaws: [String] = []

@@ -99,6 +99,7 @@ extension WriteOperation {
     /// The others have idempotency keys or several steps, or concern API keys.
     fileprivate var isRememberedByCall: Bool {
         if case .by(_, let write) = self { return write.isRememberedByCall }
+        if seasonsDispute != nil { return false }
         // A restart forgets a crowd's calls, whose user stands in for a key.
         if case .feature(let command) = self, command.traits.user != nil { return false }
         return switch self {

@@ -205,6 +205,8 @@ package struct AnswerCheck {
                 case .offered = view.state
             else { return nil }
             return .quota(wish, isRefused: false)
+        // `SeasonCheck` judges these.
+        case .write(let write) where write.seasonsDispute != nil: return nil
         case .write(let write):
             guard let fingerprint = answer.writeFingerprint, !write.isRefusedByLeader(answer),
                 let command = write.command(paymentDeadline: paymentDeadline)?.atAnyProvider
@@ -374,7 +376,8 @@ package struct AnswerCheck {
             default: count
             }
         }
-        let wished = hold.options?.pick.map { Int($0.quantity) } ?? hold.seats.count
+        let replaced = hold.options?.replaced.flatMap { inventory.hold($0, at: now)?.seats.count }
+        let wished = replaced ?? hold.options?.pick.map { Int($0.quantity) } ?? hold.seats.count
         return seats + wished > max
     }
 

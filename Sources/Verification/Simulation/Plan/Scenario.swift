@@ -287,6 +287,8 @@ package struct ClientLoad: Hashable, Sendable {
     var namesPayments = false
     /// Whether staff refund money in the provider's dashboard.
     var usesDashboard = false
+    /// Whether a shop sells several orders for one charge, which is then disputed.
+    var sellsSeasons = false
     /// Whether a manager takes seats out, adds some, and changes categories.
     var changesHalls = false
     /// Whether an organizer gives single seats and runs their own prices.

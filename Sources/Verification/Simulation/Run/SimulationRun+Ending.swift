@@ -338,6 +338,9 @@ extension SimulationRun {
             + ChargeCheck(cluster.history).violations
             + CheckoutCheck(cluster.history, cluster.provider, answers).violations
             + ReportCheck(cluster.history).violations
-        for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
+        let seasons = SeasonCheck(cluster.history, answers.inventory).violations
+        for violation in violations + seasons {
+            cluster.safety.violate(violation.rule, violation.what)
+        }
     }
 }

@@ -85,6 +85,7 @@ extension ClientLoad {
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
             (hasOwnCheckout, Renamer()),
             (hasHostedCheckout, HostedCheckout(PRNG(seed: mix64(seed ^ 0x4057)), staff)),
+            (sellsSeasons, SeasonShop(PRNG(seed: mix64(seed ^ 0x5EA5)))),
             (usesDashboard, DashboardUser(PRNG(seed: mix64(seed ^ 0xDA5B)))),
             (
                 pricesSeats,

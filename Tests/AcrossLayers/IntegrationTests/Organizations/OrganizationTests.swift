@@ -100,6 +100,7 @@ private struct Belongings {
             ("cancelOrder", .post("/orders/\(order)/cancel")),
             ("listEventOrders", .get(event + "/orders")),
             ("listEventOrders", .get(event + "/orders").with("Accept", "text/csv")),
+            ("suggestSeats", .get("/seat-suggestions?quantity=1&event_ids=\(tenant.event)")),
             ("readEventTotals", .get(event + "/totals")),
             ("listEventPayments", .get(event + "/payments")),
             ("listEventPayments", .get(event + "/payments").with("Accept", "text/csv")),

@@ -17,7 +17,8 @@ func sampleTarget(of endpoint: Endpoint) -> String {
             .readOperatorPage,
             .readSeatingPlan, .readLastDay, .listProblems, .reportHealth,
             .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
-            .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment, .searchOrders:
+            .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment, .searchOrders,
+            .suggestSeats:
             ""
         case .removeMember: "2"
         case .listVenues, .beginSession, .setShop, .readShop, .listGroups, .advanceClock: ""
@@ -50,6 +51,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
     if endpoint == .readCertificate {
         return path.replacing("fans", with: CertificateID(beside: Sample.event, bits: 1).text)
     }
+    if endpoint == .suggestSeats { return path + "?quantity=2&event_ids=\(Sample.eventText)" }
     if endpoint == .searchOrders { return path + "?q=u" }
     return endpoint == .listUserHolds ? path + "?user_id=u" : path
 }

@@ -11,7 +11,7 @@ import PackageDescription
 let client = Target.Dependency.product(name: "HoldfastClient", package: "holdfast")
 let package = Package(
     name: "shop", dependencies: [.package(name: "holdfast", path: "{}")],
-    targets: ["shop", "till", "rush", "buyer"]
+    targets: ["shop", "rush", "buyer"]
         .map {{ .executableTarget(name: $0, dependencies: [client]) }})
 """
 

@@ -138,5 +138,6 @@ class Recorder:
             /admissions/list /admissions/search?q=Wei /seats/STALLS-A-2/history""")
         self.read("", f"""/venues {venue} /layouts/{club["layout_hash"]} /events /ledger /changes
             /orders/search?q=j@example.com /keys /payment-form /health /healthz /groups
-            /metrics/day /cluster/status""")
+            /metrics/day /cluster/status
+            /seat-suggestions?quantity=1&event_ids={event.removeprefix("/events/")}""")
         return self.answers

@@ -113,7 +113,7 @@ def await_text(page, url, text):
 
 
 def test_the_guide_quotes_the_example():
-    files = ["shop.py", "money.py", "templates/event.html"]
+    files = ["shop.py", "money.py", "basket.py", "templates/event.html"]
     source = "".join((ROOT / "Sources/Clients/example" / file).read_text() for file in files)
     lines = "".join(re.findall(r"```(?:python|js)\n([^`]+)", GUIDE)).splitlines()
     assert lines and not [line for line in lines if line.strip() not in source]

@@ -44,6 +44,7 @@ extension SampleSale {
         "readTicketEvent $event $code", "listOpenWishes $wished",
         "readLedger", "listOpenRefunds", "listChanges", "listChanges as:$ann",
         "listEventOrders $event", "searchOrders", "readEventTotals $event",
+        "suggestSeats event_ids=$event,$event",
         "listEventOrders $event as:$till",
     ]
 

@@ -85,6 +85,10 @@ struct SampleSale: Sendable {
             request[[.field("header"), .field("Authorization")]] =
                 key == "as:nobody" ? .null : .string("Bearer \(key.dropFirst(3))")
         }
+        if let pair = arguments.last?.split(separator: "="), pair.count == 2 {
+            arguments.removeLast()
+            request[[.field("query"), .field(String(pair[0]))]] = .string(String(pair[1]))
+        }
         for (part, argument) in zip(request["path"]?.members ?? [], arguments) {
             request[[.field("path"), .field(part.key)]] = .string(argument)
         }

@@ -215,6 +215,8 @@ extension HoldOptionError {
         case .unknownSection(let position):
             .unprocessable("pick.sections[\(position)]", "is not a section of this event")
         case .unknownCategory: .unprocessable("pick.category", "is not a category of this event")
+        case .otherHall:
+            .unprocessable("event_ids", "must be dates of one venue, or of its extensions")
         case .holdNotReplaceable:
             .unprocessable(
                 "replaces", "must be a hold of this event without an order, exchange or wish")

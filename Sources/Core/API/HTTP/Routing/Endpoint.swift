@@ -16,7 +16,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case settlePayment, payOutRefund, reportPayout, reportDispute
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
-    case searchOrders, readEventTotals
+    case searchOrders, readEventTotals, suggestSeats
     case reissueOrder, refundOrder
     case readLedger, listOpenRefunds
     case erasePersonalData

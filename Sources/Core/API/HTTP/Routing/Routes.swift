@@ -32,6 +32,7 @@ struct RouteGroup: Sendable {
         .wishes,
         .holds, .payments,
         .sellerPayments,
+        .suggestions,
         .orders, .backOffice,
         .corrections, .ledger,
         .personalData,

@@ -11,11 +11,7 @@ extension EventShard {
     ) throws(Refusal) -> Bool {
         guard var pick = command.options?.pick else { return false }
         if let id = command.options?.category {
-            let all = events[plan.eventIndex].content?.categories?.all
-            guard let position = all?.firstIndex(where: { $0.id.hasSameUTF8(as: id) }) else {
-                throw .optionRefused(.unknownCategory)
-            }
-            pick.category = UInt8(clamping: position)
+            pick.category = try events[plan.eventIndex].content?.position(ofCategory: id)
         }
         switch choose(pick, for: plan.pool, ofEvent: plan.eventIndex) {
         case .seats(let seats):
@@ -149,6 +145,13 @@ extension Vacancies {
 extension EventContent {
     /// Whether `rows(for:)` has to look at each row's price.
     var hasRowPrices: Bool { prices.areByRow || ownPrices(ofType: 0)?.areByRow == true }
+
+    func position(ofCategory id: String) throws(Refusal) -> UInt8 {
+        guard let position = categories?.all.firstIndex(where: { $0.id.hasSameUTF8(as: id) }) else {
+            throw .optionRefused(.unknownCategory)
+        }
+        return UInt8(clamping: position)
+    }
 
     /// Nil if the pick accepts all seats of `rows(for:)`.
     func band(for pick: SeatPick) -> PriceBand? {

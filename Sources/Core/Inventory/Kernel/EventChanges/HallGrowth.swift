@@ -60,14 +60,33 @@ extension Layout {
     /// Whether this layout begins with the other's sections. Only the last of them may differ, by
     /// having more standing places.
     package func extends(_ other: Layout) -> Bool {
-        var first = Array(sections.prefix(other.sections.count))
-        if let last = first.indices.last, first.count == other.sections.count,
-            let own = first[last].rows.first, let former = other.sections[last].rows.first,
-            own.isStanding, former.isStanding, own.seats.count > former.seats.count
-        {
-            first[last].rows[0] = former
+        guard sections.count >= other.sections.count else { return false }
+        return other.sections.indices.allSatisfy { index in
+            let (own, former) = (sections[index], other.sections[index])
+            return own.id.hasSameUTF8(as: former.id) && own.name.hasSameUTF8(as: former.name)
+                && own.color ?? "" == former.color ?? ""
+                && own.rows.elementsEqual(former.rows) {
+                    $0.hasSeats(of: $1, mayBeLonger: index == other.sections.count - 1)
+                }
         }
-        return LayoutCodec.encode(first) == LayoutCodec.encode(other.sections)
+    }
+}
+
+extension LayoutRow {
+    /// A request may have a range where an answer lists the labels.
+    fileprivate func hasSeats(of other: LayoutRow, mayBeLonger: Bool) -> Bool {
+        guard id.hasSameUTF8(as: other.id), isStanding == other.isStanding, marks == other.marks
+        else { return false }
+        switch (seats, other.seats) {
+        case (.range(let first, let last), .range(let formerFirst, let formerLast)):
+            return first == formerFirst
+                && (last == formerLast || isStanding && mayBeLonger && last > formerLast)
+        case (.labels(let labels), .labels(let former)):
+            return labels.elementsEqual(former) { $0.hasSameUTF8(as: $1) }
+        case (.range(let first, let last), .labels(let labels)),
+            (.labels(let labels), .range(let first, let last)):
+            return labels.elementsEqual(first...last) { $0.utf8.elementsEqual(String($1).utf8) }
+        }
     }
 }
 

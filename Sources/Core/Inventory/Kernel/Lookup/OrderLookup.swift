@@ -117,6 +117,11 @@ extension EventShard {
                 guard let position = positionIfWanted(index), has(lookup.texts, order: index)
                 else { continue }
                 page.append(position)
+                // A charge also finds the orders that its seats have gone to.
+                guard orders[index].successor.number > 0,
+                    lookup.texts.contains(where: { hasMoney($0, inOrder: index) })
+                else { continue }
+                found.formUnion(withSuccessors(index).compactMap(positionIfWanted))
             }
             found.formUnion(page)
         }

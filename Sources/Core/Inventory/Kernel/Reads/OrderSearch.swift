@@ -111,7 +111,13 @@ extension OrderSearch.Pass {
         }
         if search.number == OrderNumber(row.id) { return true }
         if let seat, row.seats.contains(seat) { return true }
-        if shard.hasMoney(search.text, inOrder: index) { return true }
+        // After a reissue or an exchange, an earlier order has the payment.
+        var payer: OrderIndex? = index
+        while let order = payer, shard.orders.contains(order) {
+            if shard.hasMoney(search.text, inOrder: order) { return true }
+            payer = shard.formerOrder(ofHold: shard.orders[order].row.holdNumber)
+            if payer != nil { effortLeft -= 1 }
+        }
         let annotations = shard.annotations(ofHold: row.holdNumber)
         if search.isPhone(in: annotations.metadata) { return true }
         let texts = [annotations.holder?.name, annotations.holder?.email, annotations.reference]
@@ -147,7 +153,7 @@ extension OrderSearch.Pass {
 
 extension EventShard {
     /// Whether one of the order's payments, refunds or payouts has this reference.
-    fileprivate func hasMoney(_ reference: String, inOrder index: OrderIndex) -> Bool {
+    func hasMoney(_ reference: String, inOrder index: OrderIndex) -> Bool {
         guard !reference.isEmpty else { return false }
         for payment in orders[index].payments {
             if payments[payment].row.reference == reference { return true }

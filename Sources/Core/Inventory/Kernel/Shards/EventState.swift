@@ -106,6 +106,12 @@ struct EventState: Sendable {
         vacancies = []
     }
 
+    /// Makes the other seats count as blocked. Only for a copy in which seats are chosen.
+    mutating func keepFree(only isFree: [Bool]) {
+        states = isFree.map { $0 ? .available : .blocked }
+        vacancies = []
+    }
+
     var orderCount: Int { orders.count + unlistedOrderCount }
     var isArchived: Bool { row.archivedAt != nil }
     var isCancelled: Bool { row.terms?.status == .cancelled }

@@ -104,6 +104,8 @@ package enum HoldOptionError: Hashable, Sendable {
     /// The position in the request's list of a section that the layout doesn't have.
     case unknownSection(Int)
     case unknownCategory
+    /// The dates of a suggestion are in different halls.
+    case otherHall
     /// The hold to replace has an order, or is an exchange or the offer for a wish.
     case holdNotReplaceable
     /// The request names other seats than the hold to replace has.

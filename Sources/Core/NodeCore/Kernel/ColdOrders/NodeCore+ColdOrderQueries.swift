@@ -7,7 +7,13 @@ import Primitives
 
 extension NodeCore {
     mutating func queries(for operation: WriteOperation) -> [ColdOrderQuery] {
-        switch operation.traits.subject {
+        if case (_, .observeDispute(let report))? = operation.withoutRequester.sellersReport,
+            isOurs(report.payment), let lookup = inventory.lookup(forSpreading: report)
+        {
+            let organization = inventory.organization(ofPayment: report.payment)
+            return inventory.queries(for: lookup, in: organization)
+        }
+        return switch operation.traits.subject {
         case .venue, .layout, .event, .shop, .key, .own, .notice(.unmatched): []
         case .hold(let id): inventory.queries(for: id)
         case .changingHold(let id): inventory.queries(forChanging: id)
@@ -74,7 +80,7 @@ extension NodeCore {
         case .venue, .event, .events, .layout, .seatMap, .followedSeats, .userHolds, .liveHolds,
             .feature(.allotments), .feature(.venues), .feature(.waitingRoom), .feature(.eventLog),
             .feature(.keys), .feature(.drawing), .feature(.shop), .feature(.door),
-            .feature(.wishes):
+            .feature(.wishes), .feature(.suggestion):
             return []
         }
     }

@@ -102,7 +102,7 @@ extension ReadOperation {
         case .order(let order): .init(.order(order), .sale)
         case .events, .feature(.keys(.catchUp)), .feature(.shop(nil)): .init(.own, .sale)
         case .orders, .changes, .feature(.venues), .feature(.keys(.list)), .feature(.ledger),
-            .feature(.openRefunds), .feature(.lookup):
+            .feature(.openRefunds), .feature(.lookup), .feature(.suggestion):
             .init(.own, .backOffice)
         case .by(_, let operation): operation.traits
         }

@@ -55,6 +55,27 @@ extension NodeCore {
         return step
     }
 
+    /// Plans a seller's report of a dispute, which may concern several payments of one charge.
+    mutating func plan(_ report: ObserveDispute) -> Plan {
+        let whole = proposal(.observeDispute(report), of: report.payment, .payment)
+        guard isOurs(report.payment), let lookup = inventory.lookup(forSpreading: report) else {
+            return whole
+        }
+        inventory.indexOrders()
+        let organization = inventory.organization(ofPayment: report.payment)
+        guard let orders = inventory.orders(foundBy: lookup, in: organization) else {
+            return .later
+        }
+        switch inventory.nextStep(spreading: report, over: orders) {
+        case nil: return whole
+        case .answer(let outcome)?: return .answer(.outcome(outcome))
+        case .record(let share)?:
+            let command = Command.shard(share.payment.shard, .observeDispute(share))
+            // A step without effect would be planned again and again.
+            return dryRun(command).map { .answer(.outcome($0)) } ?? .step(command)
+        }
+    }
+
     /// Plans a person's report about the payout of a refund. That is only allowed if no provider
     /// can return the money. The same report may arrive twice.
     /// - Parameter owner: the name and organization of the API key that reports it.
@@ -86,6 +107,10 @@ extension NodeCore {
 }
 
 extension WriteOperation {
+    var withoutRequester: WriteOperation {
+        if case .by(_, let operation) = self { operation } else { self }
+    }
+
     /// The command for a seller's report about money, and its shard. Nil for all other writes.
     var sellersReport: (ShardID, ShardCommand)? {
         if case .settlePayment(let report) = self {

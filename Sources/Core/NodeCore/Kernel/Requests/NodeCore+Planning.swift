@@ -23,6 +23,8 @@ enum Plan {
     case keep(Command)
     /// Apply this command first, and then plan the write again.
     case step(Command)
+    /// An index or some cold orders are still missing, so plan the write again.
+    case later
 }
 
 extension NodeCore {
@@ -66,8 +68,7 @@ extension NodeCore {
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement): plan(settlement)
         case .payOutRefund, .reportPayout: planPayout(operation)
-        case .reportDispute(let report):
-            proposal(.observeDispute(report), of: report.payment, .payment)
+        case .reportDispute(let report): plan(report)
         // If an exchange that has ended still locks the order's seats, `settlement` returns a step
         // that unlocks them first. The same goes for `giveOrder` and `correctOrder` above.
         case .cancelOrder(let order, let seats?, let amount, _):
@@ -145,7 +146,7 @@ extension NodeCore {
         switch plan(operation) {
         case .propose(let command): dryRun(command)?.isKeyReplay == true
         case .answer(.outcome(let outcome)): outcome.isKeyReplay
-        case .importVenue, .answer, .keep, .step: false
+        case .importVenue, .answer, .keep, .step, .later: false
         }
     }
 

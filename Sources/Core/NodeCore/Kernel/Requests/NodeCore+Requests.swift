@@ -127,7 +127,7 @@ extension NodeCore {
         case .importVenue(let commands):
             importVenue(commands, for: request, &effects)
         // These plans rely on applied state, so they only count once that is known to be current.
-        case .answer, .keep, .step:
+        case .answer, .keep, .step, .later:
             reads.append(.plan(request, operation))
         }
     }
@@ -157,6 +157,7 @@ extension NodeCore {
         // This command must be applied first, and then the write is planned again.
         case .step(let command):
             enqueue(command, for: request, then: .plan(operation), &effects)
+        case .later: reads.append(.plan(request, operation))
         // The command stores a webhook that matches nothing, so that operators can read it.
         case .keep(let command):
             enqueue(command, waiter, &effects)

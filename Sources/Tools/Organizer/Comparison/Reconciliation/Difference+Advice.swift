@@ -73,7 +73,8 @@ extension Reconciliation.Difference {
     private var adviceForShortfall: String {
         func recordLoss(_ amount: Int64) -> String {
             let id = payments.compactMap(\.openDispute).first?.id ?? "DISPUTE_ID"
-            return run(dispute(id, .lost, amount, of: only))
+            // The nodes spread a seller's dispute over the charge's payments.
+            return run(dispute(id, .lost, amount, of: isExternal ? payments.first : only))
         }
         let unrecorded = (charge?.chargedBack ?? 0) &- lostAmount
         if unrecorded > 0 { return "You have lost a dispute, so " + recordLoss(unrecorded) }

@@ -86,8 +86,6 @@ struct RestoreAdvice {
             "    holdfast order compare --apply\(honours ? " --honour" : "") PAYMENTS --changes "
                 + "CHANGES\(options) \(access("repair-key"))",
         ] + (honours ? [honour] : []) + [
-            "   If your shop uses take_payment, skip the charges without a known order, and end "
-                + "with --unlock. It must then recheck its sales before it sells again.",
             "4. Start your shop. \(notice)",
             "5. Compare a new export with the ledger. If it lacks older charges, add --from:",
             "    holdfast reconcile PAYMENTS \(access("admin-key"))",
