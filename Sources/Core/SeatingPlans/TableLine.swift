@@ -43,6 +43,14 @@ struct TableLine {
     /// The text in a column, or nil if there is none.
     func text(_ column: Column) -> String? { self[column].isEmpty ? nil : self[column] }
 
+    /// Whether the line names no seats, but has a value that may be a price.
+    func isPricedArea() throws(LineError) -> Bool {
+        guard text(.seat) == nil, text(.quantity) == nil, try standingPlaces() == nil else {
+            return false
+        }
+        return cells.indices.contains { cells[$0] != "" && !header.columns.values.contains($0) }
+    }
+
     /// Whether all known columns except these are empty.
     func hasOnly(_ columns: Set<Column>) -> Bool {
         Column.allCases.allSatisfy { columns.contains($0) || self[$0].isEmpty }

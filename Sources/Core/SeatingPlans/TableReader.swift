@@ -23,6 +23,8 @@ struct TableReader {
         let section: String
         var rows: [String] = []
         var seats = RowDraft()
+        /// Whether this is a price list's line for whole rows or a whole section.
+        var isArea = false
     }
 
     /// The result of reading a table.
@@ -214,6 +216,9 @@ struct TableReader {
             try line.requireShape()
             let section = try section(of: line)
             let isHeading = line.hasOnly([.section, .sectionName, .color])
+            if header.source.keepsLines, try line.isPricedArea() {
+                return lines.append(.init(line: line, section: section.id, isArea: true))
+            }
             if isHeading {
                 heading = Heading(line: line)
                 return

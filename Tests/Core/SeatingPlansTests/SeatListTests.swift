@@ -200,6 +200,26 @@ struct SeatListTests {
         #expect(draft.take("Section,Row,Seat,Price,Note\nS,A,1-6,45,50,").contains("in quotes"))
     }
 
+    @Test(arguments: [
+        "Section,Row,First seat,Last seat,Price\nS,A,1,2,5", "Section,Row,From,To,Price\nS,A,1,2,5",
+        "Section,Row,Seat range,Price\nS,A,1-2,5", "Section,From row,To row,Price\nS,A,A,5",
+    ])
+    func aColumnThatMayNarrowALineIsRefused(_ table: String) throws {
+        var draft = try draft(at: "Section,Row,Seat\nS,A,1-4\nS,B,1-4")
+        #expect(draft.take(table, adding: ["*": 4000]).contains("some of a line's seats"))
+    }
+
+    @Test func aListMayMixSeatsRowsAndSections() throws {
+        var draft = try draft(at: "Section,Row,Seat,Standing\nS,A,1-4,\nS,B,1-4,\nPit,,,9")
+        var whole = draft
+        #expect(
+            draft.take("Section,Row,Seat,Price\nS,,,45\nS,B,4,7\n,B,,30\nPit,,,5")
+                == whole.take(
+                    "Section,Row,Seat,Standing,Price\nS,A,1-4,,45\nS,B,1-3,,30\nS,B,4,,7\nPit,,,9,5"
+                ))
+        #expect(draft.prices.count == 4)
+    }
+
     @Test func theUserCanChooseTheColumn() throws {
         var draft = try draft(at: "Row,Seat\nA,1-2")
         #expect(draft.take("Row,Seat,Price,Wert\nA,1-2,1,2", columns: ["Wert=price"]) == "*=200")
@@ -213,7 +233,7 @@ struct SeatListTests {
         _ first: String, _ second: String, _ expected: [String]
     ) throws {
         var draft = try draft(at: "Row,Seat\nA,1-2\nB,1-2")
-        _ = draft.take("Row,Seat,Category,Price\nA,1-2,\(first)\nB,1-2,\(second)")
+        _ = draft.take("Row,Seat,Price band,Price\nA,1-2,\(first)\nB,1-2,\(second)")
         let found = draft.categories.map { ([$0.name] + ($0.seats ?? [])).joined(separator: " ") }
         #expect(found == expected)
     }

@@ -39,6 +39,20 @@ package struct PriceDraft {
         return layout.scope(ofPriced: spelled)?.seats.joined().map(layout.seatName(at:))
     }
 
+    /// The keys whose seats all belong to these categories, so that their prices would replace the
+    /// keys' own.
+    package func keys(_ keys: [String], coveredBy ids: [String]) -> [String] {
+        guard !ids.isEmpty,
+            let map = try? PriceMap(categories.keys(among: categories.map(\.id)), in: layout)
+        else { return [] }
+        return keys.filter { key in
+            let spelled = [SectionPrice(section: key, amount: 0)].spelled(as: layout)[0].section
+            return layout.scope(ofPriced: spelled)?.seats.joined().allSatisfy { seat in
+                map.amount(of: seat).map { ids.contains(categories[Int($0)].id) } == true
+            } == true
+        }
+    }
+
     /// Replaces the prices of the seats that the list names, and merges all prices.
     /// - Parameter extra: prices that win over the list's. `*` is for the seats that it lacks.
     package mutating func read(
@@ -100,7 +114,7 @@ package struct PriceDraft {
             + lines.suffix(pricesMax / 2)
     }
 
-    /// Gives the listed seats the list's categories. The other seats keep theirs, and a category
+    /// Gives seats the categories that the list names. The other seats keep theirs, and a category
     /// that is named again keeps its id and its colour.
     private mutating func takeCategories(of list: SeatList) throws(PlanErrors) {
         var all = categories
@@ -113,8 +127,7 @@ package struct PriceDraft {
             return Int64(all.count - 1)
         }
         let numbers = list.amounts.indices.map { seat in
-            list.amounts[seat] == nil
-                ? former.amount(of: seat) : list.categories[seat].map { positions[Int($0)] }
+            list.categories[seat].map { positions[Int($0)] } ?? former.amount(of: seat)
         }
         for index in all.indices { (all[index].seats, all[index].price) = ([], nil) }
         for key in PriceMerger(PriceSteps(amounts: numbers), in: layout).keys(namingRest: false) {

@@ -15,8 +15,8 @@ struct SeatList {
     private(set) var notes: [String] = []
     private(set) var warnings: [String] = []
     private let layout: Layout
-    /// The prices of whole sections, for the seats that no other line names.
-    private var sections: [Range<Int>: (amount: Int64, category: Int64?)] = [:]
+    /// The prices of whole rows and sections, for the seats that no narrower line names.
+    private var areas: [AreaList.Width: [Range<Int>: (amount: Int64, category: Int64?)]] = [:]
     private var errors: [PlanError] = []
     /// By the name in lower case.
     private var categoryNumbers: [String: Int64] = [:]
@@ -36,9 +36,11 @@ struct SeatList {
         let columns: PriceColumns
         // If the header is faulty, the reader of halls says why, or finds that it has remarks.
         if let header = try? TableHeader(line, needsSeats: false),
-            var list = AreaList(of: header, in: text.bytes, layout)
+            !AreaList.hasRowsWithSeats(header, in: text.bytes, layout)
         {
             columns = try PriceColumns(of: header, chosen: chosen, currency: currency)
+            var list = AreaList(of: header, layout)
+            try list.requireNoNarrowingColumn(beside: columns)
             line.forEachRecord(in: text.bytes) { record in
                 let line = TableLine(record, header)
                 guard !line.isEmpty, line.cells != header.cells else { return }
@@ -48,17 +50,23 @@ struct SeatList {
             let table = try TableReader.read(text.bytes, overrides: overrides, keepsLines: true)
             columns = try PriceColumns(of: table.header, chosen: chosen, currency: currency)
             let mayLackSections = table.header.columns[.section] == columns.category
+            var list = AreaList(of: table.header, layout)
+            if table.lines.contains(where: \.isArea) {
+                try list.requireNoNarrowingColumn(beside: columns)
+            }
             for placed in table.lines {
                 read(placed.line, columns) { () throws(TableLine.LineError) in
-                    try layout.area(of: placed, mayLackSections: mayLackSections)
+                    try placed.isArea
+                        ? list.area(of: placed.line, in: placed.section)
+                        : layout.area(of: placed, mayLackSections: mayLackSections)
                 }
             }
             warnings = table.lines.lazy.compactMap(countWarning).prefix(1).map(\.self)
         }
         guard errors.isEmpty else { throw PlanErrors(errors) }
-        for (seats, section) in sections {
+        for (seats, area) in AreaList.Width.allCases.flatMap({ areas[$0] ?? [:] }) {
             for seat in seats where amounts[seat] == nil {
-                (amounts[seat], categories[seat]) = section
+                (amounts[seat], categories[seat]) = area
             }
         }
         guard amounts.contains(where: { $0 != nil }) else {
@@ -90,18 +98,18 @@ struct SeatList {
     ) {
         guard errors.count < Self.errorCountMax else { return }
         do throws(TableLine.LineError) {
-            let (seats, isWholeSection) = try area()
+            let (seats, width) = try area()
             let amount = try columns.amount(in: line)
             let category = number(ofCategory: columns.category.map { line[at: $0] } ?? "")
-            if isWholeSection {
-                guard
-                    sections.updateValue((amount, category), forKey: seats[0])?.amount ?? amount
-                        == amount
-                else {
-                    throw line.makeError(.section, "already has another price above")
+            for range in seats where width != .seats {
+                let former = areas[width, default: [:]].updateValue(
+                    (amount, category), forKey: range)
+                guard former?.amount ?? amount == amount else {
+                    throw line.makeError(
+                        width == .row ? .row : .section, "already has another price above")
                 }
             }
-            for seat in seats.joined() where !isWholeSection {
+            for seat in seats.joined() where width == .seats {
                 guard amounts[seat] == nil else {
                     throw line.makeError(
                         .seat, "the seat \(layout.seatName(at: seat)) already has a price above")
@@ -163,7 +171,7 @@ extension Layout {
             else {
                 throw placed.line.makeError(.section, "isn't a section of standing places here")
             }
-            return ([seats(ofSection: section)], true)
+            return ([seats(ofSection: section)], .section)
         }
         var found: [Range<Int>] = []
         for row in placed.rows {
@@ -179,6 +187,6 @@ extension Layout {
                 found.append(seat..<seat + 1)
             }
         }
-        return (found, false)
+        return (found, .seats)
     }
 }
