@@ -144,7 +144,8 @@ package enum EventCommand {
             .client(
                 "capacity", "block or free standing places until N are on sale or sold",
                 parameters: [id, .positional("SECTION"), .positional("N")],
-                examples: ["holdfast event capacity evt_… Pit 400"], action: SeatBlocks.setCapacity),
+                examples: ["holdfast event capacity evt_… Pit 400"],
+                action: SeatBlocks.setCapacity),
             .client(
                 "allot", "keep seats for buyers who name the allotment, such as a presale",
                 description: "Without seats, only the settings change. `none` removes a setting.",

@@ -104,6 +104,15 @@ enum OrderRepairs {
         }
     }
 
+    /// The sum of a charge's payments, which may be those of several orders.
+    private static func charged(as reference: String?, _ client: OrganizerClient) throws -> Int64 {
+        guard let reference, !reference.isEmpty else { return 0 }
+        let payments = try client.listInAllGroups("/orders/search", [("q", reference)])
+            .flatMap { $0.list("payments") }.filter { $0["reference"]?.text == reference }
+        let amounts = payments.map { ($0["payment_id"]?.text, $0["amount"]?.integer ?? 0) }
+        return Dictionary(amounts) { first, _ in first }.values.reduce(0, &+)
+    }
+
     private static func reportDispute(
         _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
@@ -114,13 +123,14 @@ enum OrderRepairs {
         let amount = try order.currency.minorUnits(of: positionals[4])
         let payment = order.payments.first { $0.id == positionals[1] }
         // A lost dispute can't be corrected. Exchange rates may put it a little above its payment.
-        if let paid = payment?.amount, amount / 2 > paid {
-            throw CommandError(
-                "AMOUNT is far more than the payment, which is \(order.money(paid)). If the charge "
-                    + "has paid for several orders, record each order's share")
+        let own = payment?.amount ?? amount
+        let paid = amount > own ? max(own, try charged(as: payment?.reference, client)) : own
+        guard amount / 2 <= paid else {
+            throw CommandError("AMOUNT is far more than the payment, which is \(order.money(paid))")
         }
         // The nodes take these reports for late notices, and answer as if they had recorded them.
         if let known = payment?.disputes.first(where: { $0.id == positionals[2] }),
+            status != known.status || paid == own,
             !status.isLater(than: known.status), (status, amount) != (known.status, known.amount)
         {
             let text =

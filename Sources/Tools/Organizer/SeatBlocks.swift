@@ -86,8 +86,9 @@ struct SeatBlocks {
         return (last, orders)
     }
 
-    /// `capacity ID SECTION N`: blocks the last free standing places, or frees the first blocked
-    /// ones. Places of an allotment count as on sale, and stay in it.
+    /// `capacity ID SECTION N`: blocks the last free standing places, or frees the last blocked
+    /// ones, because earlier ones were probably taken out. Places of an allotment count as on sale,
+    /// and stay in it.
     static func setCapacity(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let (event, section) = (arguments.positionals[0], arguments.positionals[1])
@@ -104,7 +105,7 @@ struct SeatBlocks {
                         + "venue extend --help")
         }
         let surplus = least + places.free.count - wanted
-        let changed = surplus > 0 ? places.free.suffix(surplus) : places.blocked.prefix(-surplus)
+        let changed = surplus > 0 ? places.free.suffix(surplus) : places.blocked.suffix(-surplus)
         _ = try SeatBlocks(blocked: surplus > 0)
             .send(Array(changed), includesTaken: false, arguments, client)
         guard arguments.form == .text else {

@@ -74,9 +74,10 @@ struct SeatFile {
     }
 
     /// How the file was read: its columns, which seats are sold first, and the notes.
-    var explanation: String {
-        (file.columns.isEmpty ? "" : Self.table(of: file.columns) + Self.advice) + salesOrder
-            + notes
+    var explanation: String { columnTable + salesOrder + notes }
+
+    var columnTable: String {
+        file.columns.isEmpty ? "" : Self.table(of: file.columns) + Self.advice
     }
 
     /// One line for each value that was reinterpreted.

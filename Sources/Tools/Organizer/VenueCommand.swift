@@ -71,7 +71,7 @@ package struct VenueCommand {
             .client(
                 "extend", "create a venue with a venue's seats and the file's, and print its id",
                 description: "The file has the new sections, or the whole hall. A last standing "
-                    + "section may be longer. To move a show there, use `holdfast event set --venue`.",
+                    + "section may be longer. `holdfast event set --venue` moves a show there.",
                 parameters: [.positional("VENUE")] + Self.reading,
                 examples: ["holdfast venue extend ven_… orchestra-pit.csv"]
             ) { try VenueExtension.run($0, SeatFile($0, drawingError: drawingError)) },

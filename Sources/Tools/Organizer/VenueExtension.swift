@@ -8,7 +8,7 @@ import SystemIO
 /// address, time zone and drawing.
 enum VenueExtension {
     static func run(_ arguments: ParsedArguments, _ file: SeatFile) throws {
-        writeToStandardError(file.explanation)
+        writeToStandardError(file.columnTable + file.notes)
         let client = try OrganizerClient(arguments)
         let id = arguments.positionals[0]
         let old =
@@ -88,7 +88,11 @@ enum VenueExtension {
     {
         var all = present
         for section in listed {
-            guard let index = present.firstIndex(where: { $0["id"] == section["id"] }) else {
+            let id = section["id"]?.text?.lowercased()
+            guard
+                let index = present.firstIndex(where: { $0["id"] == section["id"] })
+                    ?? present.firstIndex(where: { $0["id"]?.text?.lowercased() == id })
+            else {
                 all.append(section)
                 continue
             }
@@ -99,8 +103,8 @@ enum VenueExtension {
             } else if old != new || labels(of: present[index]) != labels(of: section) {
                 throw CommandError(
                     "the file has other seats for the section \"\(section["id"]?.text ?? "")\". "
-                        + "Only a last standing section can grow, so put new seats into a new section"
-                )
+                        + "Only a last standing section can grow, so put new seats into a new "
+                        + "section")
             }
         }
         guard all != present else {

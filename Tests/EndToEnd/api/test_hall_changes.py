@@ -11,6 +11,7 @@ from backups import restore_cluster
 from calls import in_days, read, refused
 from cluster import Cluster, wait_until
 from commands import HOLDFAST, attempt, run
+from holdfast import Problem
 
 STALLS = {"id": "S", "name": "Stalls",
           "rows": [{"id": row, "seats": {"from": 1, "to": 4}} for row in "AB"]}
@@ -43,7 +44,8 @@ class Show:
 
     def pay(self, hold):
         token = {"payment_token": "tok_visa"} if hold["amount"] > 0 else {}
-        return self.ask("POST", f"/reservations/{hold['hold_id']}/commit", token)
+        return self.ask("POST", f"/reservations/{hold['hold_id']}/commit",
+                        token | {"expected_amount": hold["amount"]})
 
     def buy(self, *seats, **fields):
         return self.pay(self.hold(*seats, **fields))
@@ -65,6 +67,12 @@ class Show:
 
     def letters(self, section="S", row="A"):
         return self.read("/seatmap")["availability"]["sections"][section][row]
+
+    def is_archived(self):
+        try:
+            return not self.letters()
+        except Problem as problem:
+            return problem.code == "event_archived"
 
     def scan(self, order):
         return self.ask("POST", f"{self.path}/admissions", {"code": order["tickets"][0]["code"]})
@@ -130,7 +138,7 @@ def test_a_seat_that_was_taken_out_goes_to_no_wish_or_allotment_unless_it_is_unb
     show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-4"], "blocked": False})
     for order in (fan, *others):
         show.ask("POST", f"/orders/{order['order_id']}/cancel")
-    offered = wait_until(lambda: show.ask("GET", f"/wishes/{wish['wish_id']}").get("seat_ids"))
+    offered = wait_until(lambda: show.read(f"/wishes/{wish['wish_id']}").get("seat_ids"))
     assert (offered, show.letters()) == (["S-A-4"], "XXXH")
     with refused("seats_unavailable"):
         show.hold("S-A-1", allotment="fans", code="SNOW")
@@ -179,13 +187,37 @@ def test_another_hall_or_a_seat_without_a_price_is_refused(show, sections):
     assert show.read() == before
 
 
+def test_a_new_section_cannot_take_over_the_key_of_a_row(show):
+    with refused("invalid_field"):
+        show.grow(STALLS, PIT, GALLERY | {"id": "S-A", "rows": [{"id": "X", "seats": ["1"]}]})
+
+
+def test_a_seats_price_is_not_lost_beside_its_categorys(show):
+    done = show.command("event", "set", show.id, "--price", "Premium=95", "--price", "S-A-1=20")
+    assert (done.returncode, show.read()["prices"]) == (1, PRICES)
+
+
+def test_a_replacing_hold_keeps_the_price_lists_of_its_first_hold(cluster):
+    def types(child):
+        return [{"id": "adult", "name": "Adult"},
+                {"id": "child", "name": "Child", "prices": {"*": child}}]
+
+    show = Show(cluster, ticket_types=types(500))
+    guest = show.hold("S-B-1", user="guest")
+    show.change(prices={"*": 9900}, ticket_types=types(1500))
+    path = "/reservations/" + show.hold(replaces=guest["hold_id"])["hold_id"]
+    changes = [{"tickets": {"S-B-1": "child"}}, {"tickets": {"S-B-1": "adult"}},
+               {"add_seat_ids": ["S-B-2"]}]
+    assert [show.ask("PATCH", path, one)["amount"] for one in changes] == [500, 4500, 9000]
+
+
 def test_a_ballot_keeps_its_seats_and_a_certificate_its_text(show, cluster):
     drawn = Show(cluster, on_sale_at=in_days(9))
     drawn.ask("PUT", f"{drawn.path}/wishes", {"state": "open", "order": "lot"})
     with refused("not_on_sale"):
         drawn.add_gallery()
     show.buy("S-A-1")
-    show.change(status="paused")
+    show.change(off_sale_at=in_days(-1))
     files = [cluster.folder / name for name in ("before.txt", "after.txt")]
 
     def certify(file):
@@ -194,7 +226,7 @@ def test_a_ballot_keeps_its_seats_and_a_certificate_its_text(show, cluster):
 
     certify(files[0])
     show.add_gallery()
-    show.change(status="on_sale")
+    show.change(off_sale_at=None)
     show.buy("G-A-1")
     show.change(status="ended")
     certify(files[1])
@@ -210,7 +242,7 @@ def test_commands_add_seats_and_set_a_capacity(show, tmp_path):
     venue = json.loads(done.stdout[done.stdout.index("{"):])["venue_id"]
     show.do("set", "--venue", venue, "--price", "Gallery=15")
     assert show.hold("Gallery-A-6")["amount"] == 1500
-    for count, letters in ((1, "XBX"), (2, "ABX"), (3, "ABA")):
+    for count, letters in ((1, "XBX"), (2, "XBA"), (3, "ABA")):
         show.do("capacity", "PIT", count)
         assert show.letters("PIT", "") == letters
     assert [show.command("event", "capacity", show.id, "PIT", n).returncode
@@ -221,7 +253,7 @@ def test_a_price_rise_moves_no_seat_to_another_category(show):
     early = show.buy("S-A-1", "S-B-1")
     risen = show.change(prices={"S": 7500, "S-A": 9500, "PIT": 2000})
     assert [(one["id"], one["price"], one["seats"]) for one in risen["price_categories"]] == [
-        ("Premium", 9500, ["S-A"]), ("Standard", 7500, ["S-B"]), ("Floor", 2000, ["PIT"])]
+        ("Premium", 9500, ["S-A"]), ("Standard", 7500, ["S"]), ("Floor", 2000, ["PIT"])]
     show.do("set", "--price", "Premium=75")
     assert show.hold("S-A-4")["amount"] == 7500
     standing = show.buy(pick={"quantity": 2, "category": "Floor"})
@@ -269,7 +301,7 @@ def test_a_guest_who_logs_in_keeps_the_basket_within_the_limit(cluster):
 
 def test_the_changes_outlast_a_restart_a_snapshot_a_restore_and_archiving(tmp_path):
     with Cluster(tmp_path / "cluster") as cluster:
-        show, key = Show(cluster), cluster.folder / "admin-key"
+        show, key = Show(cluster, starts_at=in_days(-0.1)), cluster.folder / "admin-key"
         first, stays = show.buy("S-A-1"), show.buy("S-A-2")
         show.take_out("S-A-1", "S-A-2")
         show.pay(show.move(first, "S-B-1"))
@@ -287,7 +319,7 @@ def test_the_changes_outlast_a_restart_a_snapshot_a_restore_and_archiving(tmp_pa
         before = facts()
         assert before[1] == {"Gold": (1, 8000), "Premium": (1, 7500), "Standard": (2, 9000)}
         cluster.ask("POST", "/cluster/flush")
-        cluster.reconfigure('"data_dir"', '"archive_after_days": 0, "data_dir"')
+        cluster.reconfigure('"data_dir"', '"data_dir"')
         assert facts() == before
         run(HOLDFAST, "backup", cluster.url, "--to", tmp_path / "backup.tar", "--key-file", key)
         restore_cluster(cluster, tmp_path / "backup.tar")
@@ -296,7 +328,7 @@ def test_the_changes_outlast_a_restart_a_snapshot_a_restore_and_archiving(tmp_pa
         show.ask("POST", f"/orders/{stays['order_id']}/cancel")
         assert (show.letters(), show.letters("G")) == ("XXAA", "BA")
         before = facts()
-        show.change(starts_at="2020-01-01T20:00:00Z")
-        wait_until(lambda: show.read()["status"] == "archived", "archiving")
+        cluster.reconfigure('"data_dir"', '"archive_after_days": 0, "data_dir"')
+        wait_until(show.is_archived, "archiving")
         cluster.reconfigure('"data_dir"', '"data_dir"')
         assert facts() == before

@@ -98,10 +98,13 @@ def test_the_guides_commands_work_with_the_variables(cluster: Cluster, tmp_path:
     seats = [f"{row},{seat}\n" for row in ("Stalls,A", "Stalls,B", "Balcony,A")
              for seat in range(1, 25)]
     (tmp_path / "hall.csv").write_text("section,row,seat\n" + "".join(seats))
-    priced = "".join(f"{seat.strip()},{45 if 'Stalls' in seat else 30}\n" for seat in seats)
-    (tmp_path / "seats.csv").write_text("section,row,seat,price\n" + priced)
+    priced = "".join(f"{seat.strip()},{'45,Premium' if 'Stalls' in seat else '30,Plain'}\n"
+                     for seat in seats)
+    (tmp_path / "seats.csv").write_text("section,row,seat,price,category\n" + priced)
+    (tmp_path / "gallery.csv").write_text("section,standing\nGallery,500\n")
     setup = guide.split("```sh\n")[1].split("```")[0]
-    lines = re.findall(r"\| `(holdfast (?:venue (?!draw)|event |order list)[^`]*)`", guide)
+    lines = re.findall(
+        r"(?:\||Then) `(holdfast (?:venue (?!draw)|event |order list)[^`]*)`", guide)
     assert len(lines) > 15
     ids: dict[str, str] = {}
     for line in lines:
@@ -109,6 +112,8 @@ def test_the_guides_commands_work_with_the_variables(cluster: Cluster, tmp_path:
         confirmation = " --yes" if "event cancel" in line else ""
         output = run("bash", "-c", setup + typed + confirmation, cwd=tmp_path,
                      env=os.environ | {"HOLDFAST_URL": cluster.url}, stdin=subprocess.DEVNULL)
+        if "venue extend" in line:
+            del ids["ven"]
         ids = {found[1]: found[0] for found in re.finditer(r"(ven|evt)_\w+", output)} | ids
     event = cluster.ask("GET", f"/events/{ids['evt']}?consistency=linearizable")
     assert event["status"] == "cancelled"

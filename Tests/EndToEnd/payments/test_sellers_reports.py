@@ -215,13 +215,13 @@ def test_a_seller_cannot_claim_a_colleagues_sale_as_the_same_money(own):
 def test_a_dispute_of_cash_is_refused_and_one_above_its_payment_gets_a_warning(own):
     sale = Sale(own)
     sale.charge("R-1", method="cash")
-    sale.charge("pi_1")
+    sale.charge("pi_alone")
     with refused("hold_committed"):
         sale.dispute("lost")
     warnings = [
         sale.seller.call("POST", f"/payments/{sale.payment}/disputes", {
             "reference": f"dp_{amount}", "status": "open", "amount": amount,
-            "payment_reference": "pi_1"}).headers.get("holdfast-warning")
+            "payment_reference": "pi_alone"}).headers.get("holdfast-warning")
         for amount in (1000, 1001, 1001)]
     above = "the dispute's amount is above the payment's 1000 EUR (in minor units)"
     assert warnings == [None, above, above]

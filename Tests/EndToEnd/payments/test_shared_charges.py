@@ -29,7 +29,7 @@ def season(site, events, charge, seat="S-A-1"):
         status, hold, _ = site.post("shop", f"/events/{event}/reservations", body)
         assert status == 201, hold
         seller = site.client("seller")
-        locked = seller.buy(hold["hold_id"], key="k", paying={"seconds": 900})
+        locked = seller.buy(hold["hold_id"], key=charge, paying={"seconds": 900})
         orders.append(seller.report_payment(locked["payment_id"], "succeeded", charge))
     return orders
 
@@ -90,6 +90,14 @@ def test_what_exceeds_the_charge_stays_with_the_named_payment(site):
     assert shares(site, orders) == [("lost", 1000), ("lost", 1500)]
 
 
+def test_the_command_takes_a_whole_charges_dispute(site):
+    orders = season(site, dates(site, 3), "ch_typed")
+    words = ["order", "dispute", orders[0]["order_id"], orders[0]["payment"]["payment_id"], "dp",
+             "lost"]
+    assert [site.command(*words, amount).returncode for amount in ("300.00", "30.00")] == [1, 0]
+    assert shares(site, orders) == [("lost", 1000)] * 3
+
+
 def test_seats_are_suggested_only_if_every_date_has_them_at_their_price(site):
     events, seller = dates(site, 3, prices={"*": 1000, "S-A-1..500": 3000}), site.client("seller")
     blocked = [f"S-A-{number}" for number in range(501, 997)]
@@ -104,6 +112,9 @@ def test_seats_are_suggested_only_if_every_date_has_them_at_their_price(site):
         seller.suggest_seats(events * 11, 1)
     with refused("forbidden"):
         site.client("shop").suggest_seats(events, 1)
+    site.client("admin").call("PATCH", f"/events/{events[1]}", {"status": "cancelled"})
+    with refused("not_on_sale"):
+        seller.suggest_seats(events, 1)
 
 
 def test_a_charge_finds_its_order_after_a_reissue(site):

@@ -122,6 +122,8 @@ extension EventShard {
         guard let content = events[hold.eventIndex].content else { return nil }
         let terms = holdTerms[forRules: hold.number]
         let stored = terms?.fares ?? []
+        // A hold that has replaced another goes on with that hold's prices.
+        let number = terms?.firstHold ?? hold.number
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
         // Fares are only stored if the request names some, if the hold already has some, if added
         // seats need a ticket type, or if a seat had no price yet when the hold was made.
@@ -143,8 +145,8 @@ extension EventShard {
         }
         let inherited = InheritedTypes(
             seats: terms?.exchangedSeats ?? [], types: terms?.exchangedTypes ?? [])
-        var fares = content.fares(of: all, held: seats, known, inherited, atHold: hold.number)
-        try content.choose(choices, in: &fares, held: seats, atHold: hold.number)
+        var fares = content.fares(of: all, held: seats, known, inherited, atHold: number)
+        try content.choose(choices, in: &fares, held: seats, atHold: number)
         return fares.fieldsDigest == stored.fieldsDigest ? nil : fares
     }
 

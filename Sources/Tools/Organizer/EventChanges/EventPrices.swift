@@ -84,10 +84,18 @@ struct EventPrices {
     private func categoryPrices(of event: JSONValue, _ draft: PriceDraft?) throws -> [SectionPrice]
     {
         let ids = event.priceCategories.map(\.id)
-        return try texts.filter {
+        let named = texts.filter {
             ids.contains($0.section) && draft?.seats(named: $0.section) == nil
         }
-        .map { SectionPrice(section: $0, amount: try event.currency.minorUnits(of: $1)) }
+        let others = texts.filter { $0.amount != "none" }.map(\.section)
+        if let key = draft?.keys(others, coveredBy: named.map(\.section)).first {
+            throw CommandError(
+                "the price of its category would replace that of \(key); set the category's "
+                    + "price first, in a command of its own")
+        }
+        return try named.map {
+            SectionPrice(section: $0, amount: try event.currency.minorUnits(of: $1))
+        }
     }
 
     /// The old prices with the `--price` options applied.

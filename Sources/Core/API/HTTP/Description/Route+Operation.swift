@@ -169,8 +169,11 @@ extension Route {
         if isScheduled, !isRead { codes.append(.overloaded) }
         codes += refusals.filter { !codes.contains($0) }
         var problems = codes.map { (status: $0.status, code: $0) }
-        // A JSON body may have a value that is out of range, which gets 422 instead of 400.
-        if request != nil { problems.append((.unprocessableContent, .invalidField)) }
+        // A JSON body may have a value that is out of range, which gets 422 instead of 400. So may
+        // a query, if its route says so.
+        if request != nil || refusals.contains(.invalidField) {
+            problems.append((.unprocessableContent, .invalidField))
+        }
         return problems
     }
 

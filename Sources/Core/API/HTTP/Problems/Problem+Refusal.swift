@@ -297,12 +297,15 @@ extension EventChangeError {
                 "The event is about to be cancelled. To take that back, set cancel_at to null.")
         case .cancellationInThePast: .cancellationInThePast
         case .unknownVenue:
-            .unprocessable("venue_id", "is not a venue of this event's organization and group")
+            .unprocessable(
+                "venue_id", "must be in the event's group, and made with a key of its organization")
         case .otherSeats:
             .unprocessable(
                 "venue_id",
                 "must begin with the present venue's sections, unchanged; only a last standing "
                     + "section may be longer")
+        case .sectionIDTaken(let id):
+            .unprocessable("venue_id", "has a new section \(id), which already names a row or seat")
         case .tooManyVenues:
             .unprocessable("venue_id", "can be changed at most \(FormerVenue.countMax) times")
         case .drawPending:

@@ -20,7 +20,7 @@ extension RouteGroup {
                     DescribedParameter("together", .flag),
                     DescribedParameter("accessible", .string),
                 ], answers: [.json(.ok, .suggestedSeats)],
-                refusals: [.seatsUnavailable, .eventArchived]
+                refusals: [.seatsUnavailable, .eventArchived, .notOnSale, .invalidField]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let events = try query.dates()

@@ -89,13 +89,14 @@ extension Certificate {
             later_released \(released)
             """
         }
+        let former = event.formerVenues.first { revision <= $0.revision }
         return """
             holdfast_certificate 1
             certificate_id \(id.text)
             event_id \(event.content.event.text)
             issued_at \(text(at))
             sale \(ending.rawValue)
-            seats \(event.formerVenues.first { revision <= $0.revision }?.seatCount ?? event.seatCount)
+            seats \(former?.seatCount ?? event.seatCount)
             still_held \(held)
             \(counts ?? "opened_at never")
 

@@ -23,6 +23,7 @@ extension Inventory {
             let state = read(id.shard) { shard in shard.eventIndex(id).map { shard.events[$0] } }
             guard let state, let content = state.content else { throw .notFound(.event) }
             guard !state.isArchived else { throw .eventArchived }
+            guard !state.isCancelled else { throw .saleClosed(.cancelled) }
             dates.append((state, content))
         }
         guard var common = dates.first?.state, let first = dates.first?.content else {

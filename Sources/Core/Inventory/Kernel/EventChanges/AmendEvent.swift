@@ -125,6 +125,8 @@ package enum EventChangeError: Hashable, Sendable {
     case unknownVenue
     /// The new venue doesn't begin with the present sections.
     case otherSeats
+    /// A new section's id already names a row or a seat.
+    case sectionIDTaken(String)
     case tooManyVenues
     /// Seats can't be added while a draw is about to give out the present ones.
     case drawPending

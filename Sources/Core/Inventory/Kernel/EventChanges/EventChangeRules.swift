@@ -240,6 +240,7 @@ extension EventContent {
     /// may move guests, but not sell them more seats.
     func allowsExchange(of givenBack: Int, for taken: Int) -> Bool {
         // A planted bug, which only the simulator can switch on.
-        status == .paused && (taken <= givenBack || Mutant.pausedExchangeGrows.isPlanted)
+        if Mutant.pausedExchangeGrows.isPlanted { return status == .paused }
+        return status == .paused && taken <= givenBack
     }
 }

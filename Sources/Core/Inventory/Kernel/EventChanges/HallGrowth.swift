@@ -40,6 +40,11 @@ extension EventShard {
                 == Owner(present.row.content.owner).organization
         else { throw .eventInvalid(.unknownVenue) }
         guard venue.layout.extends(layout) else { throw .eventInvalid(.otherSeats) }
+        // Otherwise a stored key such as `A` would pass from the row to the new section.
+        let added = venue.layout.sections.dropFirst(layout.sections.count)
+        if let section = added.first(where: { layout.scope(ofPriced: $0.id) != nil }) {
+            throw .eventInvalid(.sectionIDTaken(section.id))
+        }
         guard row.formerVenues.count < FormerVenue.countMax else {
             throw .eventInvalid(.tooManyVenues)
         }

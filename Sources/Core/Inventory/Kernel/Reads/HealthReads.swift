@@ -21,6 +21,10 @@ package struct InventoryTotals: Equatable, Sendable {
         package var owner: String
         package var time: WallTime
         package var utcOffsetSeconds: Int64
+        package init(venue: VenueID, owner: String, time: WallTime, utcOffsetSeconds: Int64) {
+            (self.venue, self.owner) = (venue, owner)
+            (self.time, self.utcOffsetSeconds) = (time, utcOffsetSeconds)
+        }
     }
 
     /// The money of all events together, ignoring currencies.

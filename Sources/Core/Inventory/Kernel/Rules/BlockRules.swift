@@ -84,8 +84,9 @@ extension EventShard {
             let conflict = conflict(at: seat, ofEvent: index, at: now)
             let present = events[index].pools.number(of: seat)
             if let wanted = command.pool(ofSeatIn: present, conflict) {
+                guard wanted != present else { continue }
                 // A planted bug, which only the simulator can switch on.
-                guard wanted != present, !Mutant.takenSeatUnmarked.isPlanted else { continue }
+                if Mutant.takenSeatUnmarked.isPlanted { continue }
                 move(seat, ofEvent: index, toPool: wanted)
                 didMoveSeats([(seat, present)], toPool: wanted, by: command, ofEvent: index)
                 continue
@@ -111,7 +112,7 @@ extension SetBlocked {
     /// The pool that a held or sold seat gets. Nil if the seat is free, or if the command must be
     /// refused for it.
     fileprivate func pool(ofSeatIn present: UInt8, _ conflict: SeatConflict.State?) -> UInt8? {
-        guard conflict == .held || conflict == .booked, allotment == nil else { return nil }
+        guard conflict == .held || conflict == .booked, !namesPool else { return nil }
         if target == .available, present == SeatPools.withdrawn { return 0 }
         guard includesTaken == true else { return nil }
         return target == .blocked ? SeatPools.withdrawn : present

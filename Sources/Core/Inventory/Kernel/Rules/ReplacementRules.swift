@@ -27,9 +27,10 @@ extension EventShard {
             throw .optionRefused(.seatsNotInHold)
         }
         let isSameUser = old.user.hasSameUTF8(as: command.user)
+        var limit = isSameUser ? nil : content.event.maxSeatsPerUser
         // A planted bug, which only the simulator can switch on.
-        if !isSameUser, !Mutant.replacedOverLimit.isPlanted,
-            let max = content.event.maxSeatsPerUser,
+        plant(.replacedOverLimit) { limit = nil }
+        if let max = limit,
             !isWithinSeatLimit(old.seats.count, of: command.user, max, eventIndex: index, at: now)
         {
             throw .limitExceeded(.seatsPerUser(max: max))
@@ -50,7 +51,8 @@ extension EventShard {
     mutating func endReplaced(_ id: HoldID, by new: HoldSlot, at now: WallTime) {
         guard let slot = findHold(id) else { return }
         let old = holds[slot].row
-        keepCategories(ofHold: old.number, inHold: holds[new].row.number, event: old.eventIndex)
+        let first = holdTerms[forRules: old.number]?.firstHold ?? old.number
+        updateTerms(ofHold: holds[new].row.number) { $0.firstHold = first }
         updateHold(new) { $0.extensions = old.extensions }
         endHold(slot, as: .released, at: now)
     }

@@ -126,8 +126,10 @@ extension [ChargePart] {
     /// whatever is more than the whole charge.
     private func shares(of amount: Int64) -> [Int64] {
         var (shares, left) = (map { _ in Int64(0) }, amount)
+        var limits = [\ChargePart.kept, \.row.amount]
         // A planted bug, which only the simulator can switch on.
-        for limit in Mutant.disputeUnspread.isPlanted ? [] : [\ChargePart.kept, \.row.amount] {
+        plant(.disputeUnspread) { limits = [] }
+        for limit in limits {
             for index in indices {
                 let wanted = Swift.min(self[index][keyPath: limit], self[index].row.amount)
                 let added = Swift.max(0, Swift.min(left, wanted &- shares[index]))

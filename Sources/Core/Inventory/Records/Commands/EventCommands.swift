@@ -122,6 +122,7 @@ package struct SetBlocked: Hashable, Sendable {
     package var allotment: String?
     /// True if held and sold seats are marked, so that they become blocked once they are free.
     package var includesTaken: Bool?
+    package var namesPool: Bool { allotment != nil }
     package init(
         event: EventID, seats: [SeatIndex], target: Target, allotment: String? = nil,
         includesTaken: Bool = false

@@ -24,7 +24,7 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// order that was paid for.
     var firstIssue: UInt64?
     package var isReissue: Bool { firstIssue != nil }
-    /// For a reissue or a replaced hold: the number of the hold whose categories the seats keep.
+    /// For a reissue or a replacement: the hold whose categories and price lists the seats keep.
     package var firstHold: UInt64?
     package var fares: [Fare] = []
     /// Money that was given back for seats that stayed in the order.

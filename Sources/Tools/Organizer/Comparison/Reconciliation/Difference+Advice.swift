@@ -34,7 +34,7 @@ extension Reconciliation.Difference {
         let narrow = lookUp + "narrow the command with --provider, --method or --seller"
         guard isExternal else { return narrow }
         let losses = payments.filter { $0.net > 0 }.map { dispute("unpaid", .lost, $0.net, of: $0) }
-        return "\(narrow). If its money has never come, " + run(losses)
+        return losses.isEmpty ? narrow : "\(narrow). If its money has never come, " + run(losses)
     }
 
     private var adviceForOtherCurrency: String {
