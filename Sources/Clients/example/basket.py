@@ -33,24 +33,40 @@ def lock_seats(cashier: Client, hold_id: str, amount: int | None, key: str, atte
     return lock_seats(cashier, hold_id, amount, key, attempt + 1, **notes)
 
 
-def lock_all(cashier: Client, holds: list[Hold], amounts: list[int]) -> list[Order]:
-    """Locks all holds or none. A pay-later order waits for its money already."""
+def notes_of(holds: list[Hold]) -> Annotations:
+    """The reference names the basket. With the same seats in all holds, it is a subscription."""
     ids = " ".join(hold["hold_id"] for hold in holds)
-    key, notes = uuid5(NAMESPACE_URL, ids).hex, Annotations()
-    if holds[1:] and all(hold["seat_ids"] == holds[0]["seat_ids"] for hold in holds):
-        notes = {"reference": f"Season {key[:8]}", "metadata": {"sale_holds": ids}}
-    has_orders = any(hold["status"] != "held" for hold in holds)
-    waiting = {order["hold_id"]: order for order in cashier.user_orders(holds[0]["user_id"])
-               if is_pay_later(order)} if has_orders else {}
-    orders: list[Order] = []
+    is_season = holds[1:] and all(hold["seat_ids"] == holds[0]["seat_ids"] for hold in holds)
+    reference = uuid5(NAMESPACE_URL, ids).hex[:16]
+    return {"reference": reference, "metadata": {"sale_holds": ids} if is_season else {}}
+
+
+def lock_all(cashier: Client, holds: list[Hold], amounts: list[int]) -> list[Order]:
+    """Locks all holds, or none if another basket has locked one. Pay-later orders need no lock."""
+    notes, orders = notes_of(holds), list[Order]()
+    key = str(notes["reference"])
+    is_locked = any(hold["status"] == "payment_pending" for hold in holds)
+    waiting = pending_orders(cashier, holds[0]["user_id"]) if is_locked else {}
     try:
         for hold, amount in zip(holds, amounts, strict=True):
-            orders.append(waiting.get(hold["hold_id"])
-                          or lock_seats(cashier, hold["hold_id"], amount, key, **notes))
+            order = waiting.get(hold["hold_id"])
+            if not (order and is_pay_later(order)):
+                if order and order.get("reference") != notes["reference"]:
+                    unlock_all(cashier, orders)
+                    return []
+                order = lock_seats(cashier, hold["hold_id"], amount, key, **notes)
+            orders.append(order)
     except Problem:
         unlock_all(cashier, orders)
         raise
     return orders
+
+
+def pending_orders(cashier: Client, user_id: str) -> dict[str, Order]:
+    """The user's orders that wait for money, by their holds' ids."""
+    found = cast(list[Order], cashier.read_all(f"/orders/search?q={quote(user_id)}"))
+    return {order["hold_id"]: order for order in found
+            if (order["user_id"], order["status"]) == (user_id, "pending")}
 
 
 def is_pay_later(order: Order) -> bool:
@@ -87,3 +103,15 @@ def report_all(cashier: Client, charge: str, amounts: dict[str, int]) -> dict[st
             if order["status"] == "confirmed" and payment and payment.get("reference") == charge:
                 cashier.cancel(order["order_id"])
     return orders
+
+
+def disputed_payment(cashier: Client, charge: str, dispute_id: str, amount: int) -> str:
+    """A dispute is spread only if it exceeds its payment. Otherwise that must have the money."""
+    ranks = []
+    for payment_id, order in orders_of(cashier, charge).items():
+        payment = next(one for one in order["payments"] if one["payment_id"] == payment_id)
+        taken = {one["reference"]: one["amount"] * (one["status"] != "won")
+                 for one in payment.get("disputes", [])}
+        rank = (dispute_id not in taken, order["refunded"] + sum(taken.values()))
+        ranks.append((() if amount > payment["amount"] else rank, payment_id))
+    return min(ranks)[1] if ranks else ""

@@ -136,7 +136,8 @@ def report_charge(cashier: Client, intent_id: str) -> None:
         if outcome == "prevented":
             outcome = dispute["payment_method_details"]["card"]["case_type"]
         status = DISPUTE_STATUS.get(outcome, "open")
-        cashier.report_dispute(payment_id, status, dispute.id, dispute.amount, intent_id)
+        named = basket.disputed_payment(cashier, intent_id, dispute.id, dispute.amount)
+        cashier.report_dispute(named or payment_id, status, dispute.id, dispute.amount, intent_id)
 
 
 def report_refund(cashier: Client, stripes_id: str) -> None:

@@ -206,8 +206,8 @@ def own_ids() -> list[str]:
 def show_home() -> Response:
     query = "SELECT id, number, status FROM orders WHERE user_id = ?"
     orders = [order for user_id in own_ids() for order in sql(query, user_id)]
-    unpaid = [order["hold_id"] for order in client.user_orders(session["user_id"])
-              if order["status"] == "pending" and basket.is_pay_later(order)]
+    pending = basket.pending_orders(cashier, session["user_id"])
+    unpaid = sorted(hold_id for hold_id, order in pending.items() if basket.is_pay_later(order))
     return render_template("home.html", events=client.read_all("/events"), orders=orders,
                            unpaid=unpaid[:DATES_MAX], held=open_holds())
 
@@ -293,7 +293,9 @@ def own_basket(hold_ids: str) -> list[holdfast.Hold]:
 @app.get("/holds/<hold_ids>")
 def show_checkout(hold_ids: str) -> Response:
     holds = own_basket(hold_ids)
-    if booked := [hold for hold in holds if hold["status"] == "booked"]:
+    # A free date is booked at once, while the others still wait for their money.
+    priced = [hold for hold in holds if hold["amount"]] or holds
+    if booked := [hold for hold in priced if hold["status"] == "booked"]:
         return redirect(f"/orders/{booked[0]['order_id']}")
     if not holds[1:]:
         return render_template("checkout.html", hold=holds[0])
@@ -306,7 +308,9 @@ def pay(hold_ids: str) -> Response:
     holds, amounts = own_basket(hold_ids), request.form.getlist("amount", type=int)
     if len(amounts) != len(holds):
         abort(400)
-    locked = basket.lock_all(cashier, holds, amounts)
+    if not (locked := basket.lock_all(cashier, holds, amounts)):
+        flash("You are already paying for some of these seats, perhaps in another window.")
+        return redirect(request.path, 303)
     orders = [order for order in locked if order["amount"] > 0]
     if not orders or any(order["status"] != "pending" for order in orders):
         return redirect(f"/orders/{(orders or locked)[0]['order_id']}/paid", 303)
@@ -337,8 +341,7 @@ def stop_payment(holds: list[holdfast.Hold]) -> None:
     locked = {hold["payment_id"] for hold in holds if hold["status"] == "payment_pending"}
     if not locked:
         return
-    orders = [order for order in cashier.user_orders(holds[0]["user_id"])
-              if order["status"] == "pending"]
+    orders = basket.pending_orders(cashier, holds[0]["user_id"]).values()
     # A page is stored with its first payment, which may be that of another hold of its basket.
     for order in orders:
         for page in sql("SELECT * FROM pages WHERE payment_id = ?", money.payment_of(order)):
@@ -365,8 +368,10 @@ def change_seats(hold_id: str) -> Response:
 @app.post("/holds/<hold_ids>/release")
 def give_up(hold_ids: str) -> Response:
     stop_payment(holds := own_basket(hold_ids))
-    for hold in holds:
-        if client.read_hold(hold["hold_id"])["status"] != "expired":
+    for hold in sorted(holds, key=lambda hold: not hold["amount"]):
+        if holds[1:] and hold["status"] == "booked" and not hold["amount"]:
+            cashier.cancel(hold["order_id"])
+        elif client.read_hold(hold["hold_id"])["status"] != "expired":
             client.release(hold["hold_id"])
     return redirect("/" if holds[1:] else f"/events/{holds[0]['event_id']}")
 

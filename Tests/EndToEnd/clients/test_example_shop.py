@@ -41,8 +41,8 @@ class Buyer:
         answer = self.site.post(self.checkout, {"amount": amount}, self.browser, server)
         return answer.headers["Location"]
 
-    def buy(self, method="visa"):
-        self.site.pay(self.open_page(), method)
+    def buy(self, method="visa", amount=PRICE):
+        self.site.pay(self.open_page(amount), method)
         self.site.settle()
 
     def change(self, **form):
@@ -213,7 +213,7 @@ def test_stripe_charges_the_price_that_the_checkout_shows_or_nothing(site, curre
         assert site.node.admin.read_hold(ann.hold)["status"] == "held"
     else:
         assert f"<b>{shown}</b>" in get(page).text and f"Pay {shown}" in ann.see(ann.checkout).text
-        ann.buy()
+        ann.buy(amount=price)
         ann.cancel()
         site.settle()
         assert ann.refunds() == [(price, "succeeded")] and shown in ann.order_page()
@@ -225,7 +225,7 @@ def test_back_and_a_decline_lead_to_the_same_page_on_either_server(site, ann):
     assert ann.open_page(server=1) == page
     ann.buy()
     assert ann.intent().startswith("pi_") and "is confirmed" in ann.see(ann.checkout).text
-    assert ann.open_page().endswith(ann.order()["order_id"])
+    assert ann.open_page() == f"/orders/{ann.order()['order_id']}/paid"
 
 
 def test_the_shop_charges_only_what_its_checkout_has_shown(site, ann):

@@ -158,14 +158,46 @@ def test_the_guides_renewal_is_paid_like_a_season(site):
     season = Season(site)
     exec(re.findall(r"```python\n(.*?)```", GUIDE, re.S)[-1].replace("30 * ", "9 * "), {
         "hold_season": basket.hold_season, "cashier": site.node.seller, "user_id": season.user,
-        "event_ids": season.events, "seat_ids": ["S-A-7"]})
+        "event_ids": season.events, "seat_ids": ["S-A-7"], "notes_of": basket.notes_of})
     season.checkout = re.search(r"/holds/[\w,]+", season.browser.get(site.servers[0]).text)[0]
     abandoned = season.open_page()
     site.advance(2 * LOCK)
     site.settle()
     assert "has expired" in site.pay(abandoned).text and season.statuses() == ["pending"] * 3
     assert season.buy().statuses() == ["confirmed"] * 3
+    assert len({order["metadata"]["sale_holds"] for order in season.orders()}) == 1
     check_books(site)
+
+
+def test_a_basket_is_refused_at_once_while_another_window_pays_for_a_part(site):
+    season = Season(site).hold()
+    whole = season.checkout
+    season.checkout = "/holds/" + whole.split(",")[1]
+    season.open_page()
+    season.checkout = whole
+    assert season.open_page().endswith(whole)
+    holds = [hold for event in season.events for hold in season.admin.live_holds(event)]
+    assert sorted(hold["status"] for hold in holds) == ["held", "held", "payment_pending"]
+    site.post(f"{whole}/release", None, season.browser)
+    assert all(season.admin.live_holds(event) == [] for event in season.events)
+
+
+def test_a_free_date_goes_with_its_season(site):
+    season = Season(site)
+    site.node.ask("PATCH", f"/events/{season.events[0]}", {"prices": {"*": 0}})
+    assert season.hold().open_page() == season.open_page()
+    site.post(f"{season.checkout}/release", None, season.browser)
+    assert "confirmed" not in season.statuses()
+
+
+def test_a_small_dispute_goes_to_a_date_that_has_its_money(site):
+    season = Season(site, 2).hold().buy()
+    first, second = sorted(season.orders(), key=lambda order: order["payment"]["payment_id"])
+    season.admin.cancel(first["order_id"])
+    site.settle()
+    named = [basket.disputed_payment(site.node.seller, first["payment"]["reference"], "dp", amount)
+             for amount in (PRICE, PRICE + 1)]
+    assert named == [second["payment"]["payment_id"], first["payment"]["payment_id"]]
 
 
 def test_a_debit_is_not_polled_and_its_failure_ends_the_locks(site):
@@ -206,7 +238,7 @@ class Till:
     def charge(self, sale):
         return stripe.PaymentIntent.create(
             amount=sale["amount"], currency="eur", payment_method="pm_card_visa", confirm=True,
-            payment_method_types=["card"], metadata={"key": sale["key"]},
+            allowed_payment_method_types=["card"], metadata={"key": sale["key"]},
             idempotency_key=sale["key"]).id
     def find_charge(self, sale):
         return next((one.id for one in stripe.PaymentIntent.list(limit=100)
@@ -220,8 +252,9 @@ class Till:
 
 client, till = holdfast.Client([url], key), Till()
 if events:
-    holdfast_till.take_payment(client, till, {"key": events[0], "user_id": events[0], "parts": [
-        {"event_id": event, "hold": {"pick": {"quantity": 1}}} for event in events]})
+    holdfast_till.take_payment(client, till, {
+        "key": events[0], "user_id": events[0], "reference": "Season", "parts": [
+            {"event_id": event, "hold": {"pick": {"quantity": 1}}} for event in events]})
 for sale in till.unfinished("sale"):
     holdfast_till.take_payment(client, till, sale)
 holdfast_till.pay_refunds(client, till)
@@ -243,7 +276,7 @@ def test_a_till_of_the_last_release_finishes_its_records_as_the_changelog_says(t
         for saves in itertools.count(2):
             events = Season(site, 2).events
             has_died = old_shop(saves, *events)
-            assert old_shop(0) == 0
+            assert has_died in (0, 9) and old_shop(0) == 0
             sold += [order for event in events for order in site.node.admin.event_orders(event)]
             if not has_died:
                 break

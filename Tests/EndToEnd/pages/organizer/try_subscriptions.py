@@ -26,7 +26,7 @@ def test_a_standing_subscription_takes_any_free_place(page, theatre):
     def stand(events):
         theatre.buy(events[1], "Early", "Terrace-1")
         theatre.open(page, f"show/{events[0]}/sell")
-        press(page, "Best seat")
+        press(page, "Best 1 seat")
 
     hall = theatre.ask("POST", "/venues", name="Ground", time_zone="Europe/London", sections=[
         {"id": "Terrace", "name": "Terrace", "standing": 3000}])["venue_id"]

@@ -236,7 +236,8 @@ def test_the_example_repeats_nothing_and_refuses_strangers(browser, cluster, sho
         assert "You have already" in post(show, key="b", seat="STALLS-A-1").text()
         hold(cluster, event, seats(2))
         assert "Someone else" in post(show, key="b", seat="STALLS-A-2").text()
-        (stripes_page,) = {post(checkout).url for _ in range(2)}
+        amount = re.search(r'name="amount" value="(\d+)"', page.request.get(checkout).text())[1]
+        (stripes_page,) = {post(checkout, amount=amount).url for _ in range(2)}
         (tickets,) = {post(stripes_page, payment_method="pm_card_visa").url for _ in range(2)}
         assert "/orders/" in tickets
         post(f"{shop}/login", customer="19")
