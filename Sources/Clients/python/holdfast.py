@@ -1386,6 +1386,13 @@ class AsyncClient:
 class _BlockingClient(AsyncClient):
     """Its coroutines block instead of waiting, so they need no event loop."""
 
+    def __init__(self, owner: "Client") -> None:
+        self._owner = owner
+
+    async def call(self, method: str, path: str, body: object = None, **options: Any) -> Answer:
+        """Goes through the owner's `call`, which a shop's tests may have replaced."""
+        return self._owner.call(method, path, body, **options)
+
     def _make_io(self, clock: Clock | None) -> "_IO":
         return _ThreadIO(self._clock)
 
@@ -1424,7 +1431,11 @@ class Client:
 
     def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
                  timeout: float = 30, strict: bool = False, clock: Clock | None = None) -> None:
-        self._calls = _BlockingClient(nodes, api_key, timeout=timeout, clock=clock)
+        AsyncClient.__init__(self._calls, nodes, api_key, timeout=timeout, clock=clock)
+
+    @functools.cached_property
+    def _calls(self) -> _BlockingClient:
+        return _BlockingClient(self)
 
     begin_session = _blocking(AsyncClient.begin_session)
     event = _blocking(AsyncClient.event)
@@ -1494,7 +1505,8 @@ class _Request(NamedTuple):
         return IDLE_SECONDS_MAX if self.may_leave else LATE_SECONDS
 
     def answer(self, status: int, fields: dict[str, str], received: bytes) -> Answer:
-        has_end = "content-length" in fields or "chunked" in fields.get("transfer-encoding", "")
+        has_end = (fields.get("content-length", "").isdecimal()
+                   or fields.get("transfer-encoding", "").lower() == "chunked")
         # The end of the connection looks like the end of the headers.
         has_no_body = status < 200 or status in (204, 304) or self.method == "HEAD"
         if not (has_end or received or has_no_body):
@@ -1588,7 +1600,7 @@ class _LoopIO:
 
         import aiohttp
 
-        # aiohttp's connector adds the connection's socket to this list.
+        # aiohttp's connector adds the connection's transport and socket to this list.
         links: list[Any] = []
         limit, reason, is_over = asyncio.timeout(None), "", False
 
@@ -1638,6 +1650,9 @@ class _Sessions:
         import asyncio
 
         if (loop := asyncio.get_running_loop()) not in cls._by_loop:
+            # A loop that was closed by hand hasn't closed its generators.
+            for closed in [one for one in list(cls._by_loop) if one.is_closed()]:
+                cls._by_loop.pop(closed, None)
             cls._by_loop[loop] = cls()
             await anext(cls._by_loop[loop]._life)
         return cls._by_loop[loop]
@@ -1677,8 +1692,13 @@ class _Sessions:
             fields = {name.lower(): value for name, value in response.headers.items()}
             answer = request.answer(response.status, fields, await response.read())
         except BaseException as error:
-            with contextlib.suppress(OSError, IndexError):
-                _reset_on_close(links[0])
+            # While the connection is open, a node takes the attempt for one that is wanted. aiohttp
+            # closes it only later, and with TLS only once the node agrees.
+            for transport, link in links:
+                if transport.is_closing():
+                    with contextlib.suppress(OSError):
+                        _reset_on_close(link)
+                        link.shutdown(socket.SHUT_RDWR)
             if not isinstance(error, asyncio.CancelledError):
                 self._retire(node)  # Its other connections have probably died too.
             raise
@@ -1700,8 +1720,8 @@ class _Sessions:
                 if links := _Sessions._links.get():
                     raise aiohttp.ServerDisconnectedError
                 connection = await super().connect(*arguments, **options)
-                if connection.transport:
-                    links.append(connection.transport.get_extra_info("socket"))
+                if transport := connection.transport:
+                    links.append((transport, transport.get_extra_info("socket")))
                 return connection
 
         session = self._current[key] = aiohttp.ClientSession(

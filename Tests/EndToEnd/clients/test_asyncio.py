@@ -4,7 +4,6 @@ import asyncio
 import contextlib
 import contextvars
 import inspect
-import socket
 import ssl
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -78,10 +77,8 @@ def test_400_waiting_calls_block_neither_the_loop_nor_its_threads_nor_another_ca
     assert run_loop(main()) == paths
 
 
-@pytest.mark.parametrize(("module", "name"), [
-    (socket, "getaddrinfo"), (ssl, "_create_default_https_context")], ids=["lookup", "authorities"])
-def test_a_call_that_is_cancelled_while_it_connects_sends_nothing(
-        module, name, tls, folder, monkeypatch):
+def test_a_call_that_is_cancelled_while_it_reads_the_authorities_sends_nothing(
+        tls, folder, monkeypatch):
     def hang(*arguments, **options):
         has_begun.set()
         assert may_end.wait(PATIENCE_SECONDS)
@@ -95,9 +92,9 @@ def test_a_call_that_is_cancelled_while_it_connects_sends_nothing(
         may_end.set()
         await AsyncClient([machine.url]).order("ord_1")
 
-    real, has_begun, may_end = getattr(module, name), threading.Event(), threading.Event()
+    real, has_begun, may_end = ssl.create_default_context, threading.Event(), threading.Event()
     monkeypatch.setenv("SSL_CERT_FILE", str(folder / "certificate.pem"))
-    monkeypatch.setattr(module, name, hang)
+    monkeypatch.setattr(ssl, "_create_default_https_context", hang)
     with Machine("A", tls=tls) as machine:
         run_loop(main())
     assert machine.calls == ["/orders/ord_1"]

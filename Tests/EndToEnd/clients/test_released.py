@@ -22,6 +22,10 @@ def copies(request, release, tmp_path_factory):
     for file in [*clients.glob("python/*.py"), *clients.glob("typescript/*.ts"),
                  *PROGRAMS.glob("*.*"), *release.glob("Tests/EndToEnd/clients/driver.*")]:
         shutil.copy(file, folder / file.name.removesuffix(".txt"))
+    # The released drivers import the till, but these tests don't use it.
+    for name in ("basket", "till") * (request.param == "current"):
+        (folder / f"holdfast_{name}.py").touch()
+        (folder / f"holdfast-{name}.js").touch()
     (folder / "package.json").write_text('{"type": "module"}')
     require("node", "nodejs")
     run(require("tsc", "node-typescript"), "--strict", "--skipLibCheck", "--target", "es2022",
