@@ -13,7 +13,9 @@ extension EventRow {
 
     /// From level 16 on, a sale without an end of its own ends with its show.
     func saleEnd(_ level: FeatureLevel) -> WallTime? {
-        let showEnd = content.endsAt ?? content.startsAt + .seconds(6 * 3_600)
+        let length = Milliseconds.seconds(6 * 3_600)
+        let showEnd =
+            content.endsAt ?? min(content.startsAt, WallTime(.max - length.rawValue)) + length
         return terms?.offSaleAt ?? (level >= .v16 ? showEnd : nil)
     }
 

@@ -107,6 +107,8 @@ struct AuditedLine {
         if event.terms != entry.event.terms { ballot?.isDisturbed = true }
         let didSeatLimitChange =
             event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
+        // A change that reopens a sale also closes an overdue lobby, and ends that ballot at once.
+        let wasOver = isOver(at: entry.clock)
         event = entry.event
         row = entry.rows.lists.last { $0.eventNumber == event.number } ?? row
         formerPrices = hall.prices
@@ -129,7 +131,7 @@ struct AuditedLine {
         checkDraw(after: former, formerCount, formerEvent, entry)
         let free = followSeats(offers, &served, formerCount, entry)
         expect(served.isEmpty, .offerAsWished, "no seats were held for \(served.keys.sorted())")
-        if didSeatLimitChange { ballot?.isDisturbed = true }
+        if didSeatLimitChange || wasOver { ballot?.isDisturbed = true }
         if row.lot?.endedAt != nil { endBallot(after: former, at: entry.clock) }
         for index in formerCount..<wishes.count { checkIsOnlyWish(index, entry) }
         checkFeed(offers, entry)

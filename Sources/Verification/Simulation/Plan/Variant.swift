@@ -65,7 +65,7 @@ package enum Variant: String, CaseIterable, Sendable {
         case .lowestPrices:
             [Remainders(1_888...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .hallChanges:
-            [Remainders(2_304...2_815, modulo: 4_096), Remainders(1...3, modulo: 4)]
+            [Remainders(2_304...2_559, modulo: 4_096), Remainders(1...3, modulo: 4)]
         case .seasons:
             [Remainders(2_048...3_071, modulo: 4_096), Remainders([10, 34, 58], modulo: 64)]
         case .tornLog: [Remainders([1], modulo: 16)]

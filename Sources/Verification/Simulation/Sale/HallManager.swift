@@ -15,6 +15,8 @@ struct HallManager: Participant {
     private var step = 0
     /// The event that they have paused.
     private var paused: EventID?
+    /// The event whose hall they have just tried to extend.
+    private var grown: EventID?
 
     init(_ random: PRNG) { self.random = random }
 
@@ -24,8 +26,14 @@ struct HallManager: Participant {
         let sale = sales.suffix(2).pick(&random)
         let inventory = cluster.safety.sale.inventory
         guard let event = inventory.event(sale.event)?.content else { return }
+        // A hold from before the growth asks for a new place.
+        if let id = grown.take(),
+            let hold = inbox.holds.last(where: { $0.event.content.event.event == id })
+        {
+            return inbox.expect(cluster.submit(addition(to: hold.id), by: &random))
+        }
         let operation: WriteOperation? =
-            switch random.next(below: 20) {
+            switch random.next(below: 21) {
             case 0: block(at: sale)
             case 1: growth(of: event, inventory)
             case 2, 3: categories(of: event, inventory.appliedLevel)
@@ -37,6 +45,7 @@ struct HallManager: Participant {
             case 14...16: inbox.holds.last.map { .hold(replacement(of: $0)) }
             case 17:
                 inbox.orders.last.map { .cancelOrder($0.id, refundBits: NodeSale.bits(number)) }
+            case 18: limit(at: event)
             default: exchange()
             }
         if let operation { inbox.expect(cluster.submit(operation, by: &random)) }
@@ -64,6 +73,7 @@ struct HallManager: Participant {
         }
         var change = AmendEvent(event: event.event.event)
         change.venue = venue
+        grown = change.event
         change.prices = event.event.prices.filter { $0.section != "Pit" } + [price("Pit")]
         return .amendEvent(change)
     }
@@ -92,6 +102,12 @@ struct HallManager: Participant {
         return .amendEvent(change)
     }
 
+    private mutating func limit(at event: EventContent) -> WriteOperation {
+        var change = AmendEvent(event: event.event.event)
+        change.maxSeatsPerUser = .some([nil, 3, 4].pick(&random))
+        return .amendEvent(change)
+    }
+
     private mutating func pause(of event: EventContent) -> WriteOperation {
         var change = AmendEvent(event: paused ?? event.event.event)
         change.status = paused == nil && random.next(below: 3) == 0 ? .paused : .onSale
@@ -111,7 +127,7 @@ struct HallManager: Participant {
         var options = NewHoldOptions()
         options.pick = SeatPick(quantity: UInt32(random.next(in: 1...2)), isTogether: false)
         options.category = [nil, "Plain", "Premium"].pick(&random)
-        return newHold(event.event.event, of: "guest-\(step)", options)
+        return newHold(event.event.event, of: ["guest-\(step)", "member"].pick(&random), options)
     }
 
     private mutating func addition(to hold: HoldID) -> WriteOperation {
