@@ -4,6 +4,11 @@ import Primitives
 
 // Calls about orders, and operators' calls.
 extension WorstCalls {
+    private var seasonsSuggestion: String {
+        let dates = repeatElement(path(.sold, "").dropFirst("/events/".count), count: 30)
+        return "/seat-suggestions?quantity=2&event_ids=" + dates.joined(separator: ",")
+    }
+
     func orders(_ endpoint: Endpoint) -> [Call] {
         let plain = Show.plain.id(8)
         let table = ["Accept: text/csv"]
@@ -39,14 +44,7 @@ extension WorstCalls {
             ]
         case .listUserOrders: [Call(endpoint, "a full page", "/users/box/orders")]
         case .searchOrders: [Call(endpoint, "a full page", "/orders/search?q=box&limit=1000")]
-        case .suggestSeats:
-            [
-                Call(
-                    endpoint, "thirty dates",
-                    "/seat-suggestions?quantity=2&event_ids="
-                        + repeatElement(path(.sold, "").dropFirst(8), count: 30).joined(
-                            separator: ","))
-            ]
+        case .suggestSeats: [Call(endpoint, "thirty dates", seasonsSuggestion)]
         case .readEventTotals: [Call(endpoint, "a stadium", path(.sold, "/totals?latest=100"))]
         case .listUserHolds:
             [Call(endpoint, "of many", path(.sold, "/reservations?user_id=box"))]

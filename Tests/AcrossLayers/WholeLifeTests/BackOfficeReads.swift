@@ -34,14 +34,26 @@ struct BackOfficeReads {
         let annotations = order.terms?.annotations
         var names = [order.id.text, OrderNumber(order.id).text, order.user]
         names += [annotations?.reference ?? "", annotations?.holder?.email?.uppercased() ?? ""]
-        names += order.payments.flatMap { [$0.id.text, $0.reference] }
-        names += money.refunds.flatMap { [$0.id.text, $0.reference] }
-        names += money.refunds.flatMap { refund in
-            whole.read(refund.id.shard) { $0.refundIndex(refund.id).map($0.payouts) } ?? []
-        }.map(\.reference)
-        names += money.movements.filter { $0.refund != nil }.map(\.reference)
-        names += order.seats.map { order.code(of: $0).text }
+        names += order.payments.map(\.id.text) + money.refunds.map(\.id.text)
+        names += order.seats.map { order.code(of: $0).text } + references(of: money)
         return names.filter { !$0.isEmpty }
+    }
+
+    /// After a reissue or an exchange, earlier orders have the money.
+    private func inheritedReferences(of money: OrderMoney) -> [String] {
+        guard money.order.confirmedAt != nil, let id = money.order.terms?.exchange?.order,
+            let former = all.first(where: { $0.order.id == id })
+        else { return [] }
+        return references(of: former) + inheritedReferences(of: former)
+    }
+
+    private func references(of money: OrderMoney) -> [String] {
+        let payouts = money.refunds.flatMap { refund in
+            whole.read(refund.id.shard) { $0.refundIndex(refund.id).map($0.payouts) } ?? []
+        }
+        return money.order.payments.map(\.reference) + money.refunds.map(\.reference)
+            + payouts.map(\.reference)
+            + money.movements.filter { $0.refund != nil }.map(\.reference)
     }
 
     private mutating func load(_ needs: (Inventory) -> [ColdOrderQuery]) throws {
@@ -67,16 +79,24 @@ struct BackOfficeReads {
 
     /// - Parameter texts: may include some that no order has any more.
     mutating func expectSearches(for texts: [String]) throws {
-        let named = all.map { (order: $0.order, names: Set(names(of: $0))) }
+        let named = all.sorted {
+            ($0.order.createdAt, $0.order.id) > ($1.order.createdAt, $1.order.id)
+        }
+        .map { (id: $0.order.id, names: Set(names(of: $0)), others: inheritedReferences(of: $0)) }
         for text in texts {
             // A code finds its order for ever, also after the order has lost that seat.
             let isFormerCode =
                 TicketCode(text) != nil && !named.contains { $0.names.contains(text) }
-            let scanned = named.filter { $0.names.contains(text) }
-                .map { OrderPosition(createdAt: $0.order.createdAt, order: $0.order.id) }
-            if !isFormerCode {
-                #expect(try search(text) == scanned.sorted(by: >).map(\.order), "\(text)")
+            // Safe to skip: the model doesn't know which order had the code.
+            guard !isFormerCode else { continue }
+            let found = try search(text)
+            let isOnOnePage = named.count { $0.names.contains(text) } <= 7
+            // A page has the successors only of the orders that it has looked at.
+            let scanned = named.filter {
+                $0.names.contains(text)
+                    || $0.others.contains(text) && (isOnOnePage || found.contains($0.id))
             }
+            #expect(found == scanned.map(\.id), "\(text)")
         }
     }
 

@@ -18,7 +18,7 @@ private func groupOne() -> Client {
 func everyRouteRefusesAnotherGroupsCall(_ endpoint: Endpoint) throws {
     var client = groupOne()
     var target = sampleTarget(of: endpoint)
-    if !target.contains(/_[0-9a-z]{29}/) {
+    if !target.contains(/^[^?]*_[0-9a-z]{29}/) {
         target += target.contains("?") ? "&group=0" : "?group=0"
     }
     for key in [Client.admin, "issued-by-group-0"] {
@@ -42,6 +42,7 @@ func everyRouteRefusesAnotherGroupsCall(_ endpoint: Endpoint) throws {
     ),
     ("POST", "/keys", #"{"name":"n","role":"door","event_id":"\#(Sample.eventText)"}"#),
     ("GET", "/shop?event_id=\(Sample.eventText)", ""),
+    ("GET", "/seat-suggestions?quantity=1&event_ids=\(Sample.eventText)", ""),
 ])
 func anotherGroupsIDOutsideThePathIsRefused(method: String, target: String, body: String) throws {
     var client = groupOne()

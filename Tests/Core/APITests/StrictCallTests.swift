@@ -81,7 +81,9 @@ private func expect(
         }
         for parameter in route.query {
             let name = "\(parameter.name)"
-            let isFreeText = ["q", "seat_id", "user_id", "code", "allotment"].contains(name)
+            let isFreeText = [
+                "q", "seat_id", "user_id", "code", "allotment", "sections", "category",
+            ].contains(name)
             // A malformed id of the shop's event is 404, like one in a path.
             if !isFreeText, endpoint != .readShop {
                 expect(try call.refusal(query: "\(name)=nonsense"), 400, blames: name)

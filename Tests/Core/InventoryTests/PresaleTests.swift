@@ -29,13 +29,13 @@ import Testing
         _ = world.setQueue(event)
         let hold = try #require(world.hold(event, seats: [0], allotment: fans).hold)
         #expect(world.grow(hold.id, by: [1]).tag == "hold held")
-        // The code opens no other seats, and an allotment without one opens none.
+        // The code opens no other seats.
         #expect(
             world.hold(event, seats: [2, 4], allotment: fans).tag == "refused admission noTicket")
         #expect(world.grow(hold.id, by: [4]).tag == "refused admission noTicket")
-        #expect(
-            world.hold(event, seats: [3], allotment: AllotmentKey(name: "friends")).tag
-                == "refused admission noTicket")
+        // An opening time makes a presale, too.
+        let friends = AllotmentKey(name: "friends")
+        #expect(world.hold(event, seats: [3], allotment: friends).tag == "hold held")
         #expect(world.hold(event, SeatPick(quantity: 1), allotment: fans).tag == "hold held")
     }
 

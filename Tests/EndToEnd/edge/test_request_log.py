@@ -54,7 +54,8 @@ def cluster(tmp_path_factory):
 
 def test_the_client_and_the_node_say_why_a_users_holds_have_to_wait(tmp_path, caplog):
     with NewCluster(tmp_path) as cluster:
-        cluster.start({'"quota": 20, "window_seconds": 60': '"quota": 20, "window_seconds": 6000'})
+        cluster.start({'"quota": 100, "window_seconds": 300':
+                       '"quota": 20, "window_seconds": 6000'})
         event = cluster.make_event()
         shop = holdfast.Client(cluster.nodes, cluster.key_of("shop"), timeout=900,
                                clock=HastyClock())

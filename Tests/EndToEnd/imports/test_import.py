@@ -225,7 +225,7 @@ def test_unimport_sends_no_mail_and_keeps_sold_and_changed_orders(
 def test_repeated_errors_and_notes_are_counted(cluster: Cluster, tmp_path: Path) -> None:
     lines = "".join(f"{n},S-Z-{n},4,{('odd', 'pending', 'paid')[n % 3]}\n" for n in range(300))
     output = Show(cluster, tmp_path).refusal(f"Order,Seat,Price,Status\n{lines}x,S-A-1,,paid\n")
-    assert output.count("and 95 more like this") == 3 and "write 0" in output
+    assert output.count("and 95 more like this") == 2 and "write 0" in output
     assert len(output.splitlines()) < 25
 
 
@@ -245,7 +245,7 @@ def test_column_options_name_the_roles_and_the_dry_run_shows_the_orders(
         assert done.returncode > 0 and message in done.stdout
     flags = columns("1=seat", "Prix=seat_price")
     table = "Place,Prix,Payé\nS-A-1,45.00,36.00\n"
-    assert "Payé=amount" in attempt(*show.importing(table, *flags)).stdout
+    assert "Payé: 36.00" in show.load(table, "--dry-run", *flags)
     assert "36.00 EUR" in show.load(table, *flags, *columns("Payé=amount"))
     headless = show.importing("S-A-1,4\nS-A-2,4\n", *columns("1=seat", "2=amount"))
     assert "no header" in attempt(*headless).stdout

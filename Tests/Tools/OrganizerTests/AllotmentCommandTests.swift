@@ -7,7 +7,7 @@ import Testing
 
 extension OrganizerCommandTests {
     @Test func allotCommandSetsTheCodeBeforeTheSeats() throws {
-        let shell = try Shell { _ in .json(.ok, "{}") }
+        let shell = try Shell { _ in .json(.ok, Self.hall) }
         #expect(
             try shell.type(
                 "event", "allot", "evt_1", "fan club", "S-A-1", "--code", "SNOW", "--opens-at",
@@ -16,13 +16,13 @@ extension OrganizerCommandTests {
         #expect(try shell.type("event", "allotments", "evt_1") == 0)
         let blocks = #"POST /events/evt_1/blocks {"seat_ids":["#
         #expect(
-            shell.requests == [
+            shell.requests.filter { !$0.hasPrefix("GET") } == [
                 #"PUT /events/evt_1/allotments/fan%20club {"code":"SNOW","#
                     + #""opens_at":"2026-12-01T10:00:00.000Z"}"#,
                 blocks + #""S-A-1"],"blocked":true,"allotment":"fan club"}"#,
                 blocks + #""S-A-2"],"blocked":true,"allotment":"fan club"}"#,
-                "GET /events/evt_1/allotments",
             ])
+        #expect(shell.requests.last == "GET /events/evt_1/allotments")
     }
 
     @Test func allotCommandRemovesACodeButCreatesNoMisspeltAllotment() throws {

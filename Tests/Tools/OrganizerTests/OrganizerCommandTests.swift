@@ -7,6 +7,10 @@ import Testing
 
 /// The requests that the organizer's commands send to the nodes.
 struct OrganizerCommandTests {
+    /// An answer that serves as an event and as its venue.
+    static let hall =
+        #"{"venue_id":"ven_1","name":"Hall","sections":[{"id":"S","name":"S","#
+        + #""rows":[{"id":"A","seats":{"from":1,"to":3}}]}]}"#
     private static let event =
         #"{"event_id":"evt_1","name":"Show","currency":"EUR","prices":{"S":4500,"*":3000}}"#
 
@@ -96,12 +100,12 @@ struct OrganizerCommandTests {
 
     /// One request may name at most a thousand seats.
     @Test func manySeatsAreBlockedInParts() throws {
-        let shell = try Shell { _ in .json(.ok, "{}") }
+        let shell = try Shell { _ in .json(.ok, Self.hall) }
         let line = ["event", "block", "evt_1"] + (1...1_002).map { "S-A-\($0)" }
         #expect(try shell.type(line) == 0)
-        #expect(shell.requests.count == 2)
+        #expect(shell.requests.count(where: { $0.hasPrefix("POST") }) == 2)
         #expect(
-            shell.requests[1]
+            shell.requests.last
                 == #"POST /events/evt_1/blocks {"seat_ids":["S-A-1001","S-A-1002"],"#
                 + #""blocked":true}"#)
     }

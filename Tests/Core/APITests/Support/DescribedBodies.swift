@@ -53,6 +53,7 @@ struct DescribedBodies {
     /// The members of which an object must have exactly one.
     private func alternatives(_ schema: JSONValue) -> [String] {
         (schema["if"]?.required ?? []) + (schema["else"]?.required ?? [])
+            + (schema["else"]?["if"]?.required ?? [])
     }
 
     private func count(_ map: JSONValue) -> Int { Int(map["minProperties"]?.integer ?? 0) }

@@ -76,10 +76,10 @@ private func list(_ prices: KeyValuePairs<String, Int64>) -> [SectionPrice] {
         set(["*": 500])
         #expect(world.change(event) { $0.priceCategories = names }.tag == "event")
         world.inventory = try world.restored()
-        #expect(world.inventory.event(event)?.content.event.priceCategories == names)
+        #expect(world.inventory.event(event)?.content.event.categories?.map(\.name) == ["Premium"])
         #expect(try world.held(event, [0]).amount == 500)
         _ = world.change(event) { $0.priceCategories = [] }
-        #expect(world.inventory.event(event)?.content.event.priceCategories == nil)
+        #expect(world.inventory.event(event)?.content.event.categories == nil)
     }
 
     @Test mutating func waitingListOffersCheapSeatsAtTheEndOfADearRow() throws {

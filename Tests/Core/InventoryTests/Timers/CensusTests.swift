@@ -14,7 +14,7 @@ import Testing
                 guard step.isMultiple(of: 4) else { continue }
                 season.pass(.zero)
                 let scan = season.world.scannedTotals
-                try #require(season.world.census() == scan, "seed \(seed), step \(step)")
+                try #require(season.world.census().sorted == scan, "seed \(seed), step \(step)")
                 try season.world.expectCountersToMatchRows()
                 seen.formUnion(scan.namesOfNonzeroFields + season.world.stages)
                 if scan.features.waitingWishes > 0 { seen.insert("wishes") }
@@ -113,13 +113,21 @@ extension World {
             }
         }
         totals.eventsInPast.sort { $0.id < $1.id }
-        return totals
+        return totals.sorted
     }
 
     private func scan(_ row: EventRow, into totals: inout InventoryTotals) {
         let event = row.content
         totals.ownersOfLiveEvents.insert(event.owner)
         totals.features.waitingWishes += (try? inventory.wishes(of: event.event))?.waitingCount ?? 0
+        if let offset = event.utcOffsetSeconds, ![.ended, .cancelled].contains(row.terms?.status),
+            inventory.clock < event.startsAt
+        {
+            totals.meantStarts.append(
+                .init(
+                    venue: event.venue, owner: event.owner, time: event.startsAt,
+                    utcOffsetSeconds: offset))
+        }
         guard let since = row.dateHistory?.movedIntoPastAt, row.terms?.status != .cancelled,
             inventory.counts(of: event.event)?.booked != 0
         else { return }
@@ -188,5 +196,14 @@ extension World {
             }
         }
         #expect(copy.coldOrderCount == count)
+    }
+}
+
+extension InventoryTotals {
+    /// A census lists the starts in no particular order.
+    fileprivate var sorted: Self {
+        var totals = self
+        totals.meantStarts.sort { "\($0)" < "\($1)" }
+        return totals
     }
 }

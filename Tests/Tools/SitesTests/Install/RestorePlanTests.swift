@@ -108,17 +108,9 @@ struct RestorePlanTests {
         #expect(run.connected.isEmpty)
     }
 
-    @Test func thePrintedStepsKeepBuyersOutUntilTheShopHasRechecked() {
+    @Test func thePrintedStepsStartTheShopOnlyAfterTheRepair() {
         let text = RestoreAdvice(request: request, view: view).repair(changes: []).joined()
-        #expect(
-            text.contains(
-                /Stop .* Export .* --apply PAYMENTS .* recheck .*Start .* reconcile/))
-    }
-
-    /// A sale whose webhook never came leaves a line, so the lock would keep its shop out.
-    @Test func thePrintedStepsLetTheShopInToRecheckASaleThatOnlyItKnows() {
-        let text = RestoreAdvice(request: request, view: view).repair(changes: []).joined()
-        #expect(text.contains(/--apply .* --unlock.* cluster.restored/))
+        #expect(text.contains(/Stop .* Export .* --apply PAYMENTS .*Start .* reconcile/))
     }
 
     /// The repair's export begins at the backup, so `reconcile` would miss every older charge.

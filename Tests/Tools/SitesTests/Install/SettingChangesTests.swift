@@ -37,7 +37,7 @@ struct SettingChangesTests {
         (node, "_max\": 100", "_max\": 7", "seller_seats_per_hold_max: 100 -> 7"),
         (node, ":10100", ":10200", "payment_provider.url: \"http://127.0.0.1:10100\" -> \"http:"),
         (node, "\"backup\", \"webhooks\"", "\"backup\"", "watch: \"webhooks\" -> (none)"),
-        (node, "\"quota\": 20,", "\"quota\": 5,", "quota: 20, window_seconds: 60} -> {calls: "),
+        (node, "\"quota\": 100,", "\"quota\": 5,", "quota: 100, window_seconds: 300} -> {calls: "),
         (site, "default 0;", "default 0;\n10.0.0.77 1; # ours", "10.0.0.77: (none) -> 1"),
         (site, "keepalive 512", "keepalive 64", "keepalive: 512 -> 64"),
     ])
