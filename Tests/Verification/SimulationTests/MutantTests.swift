@@ -279,6 +279,8 @@ import TestSupport
             "1351001866",
             // The audit didn't know that reopening a sale ends a ballot that has only just begun.
             "2519",
+            // A seller who reported a second charge for a failed order could cancel that order.
+            "16524913500593",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

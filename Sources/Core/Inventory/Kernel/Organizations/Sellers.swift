@@ -15,9 +15,16 @@ extension EventShard {
     }
 
     /// The seller of the payment that paid for the order. If none has, the seller of its last
-    /// payment.
+    /// payment. A second charge doesn't count, because any seller may report one.
     func seller(ofOrder index: OrderIndex) -> String? {
-        let payment = payingPayment(ofOrder: index) ?? orders[index].payments.last
+        let payment =
+            payingPayment(ofOrder: index)
+            ?? orders[index].payments.last { payment in
+                !level.recordsAllCharges
+                    || !payments[payment].refunds.contains {
+                        refunds[$0].row.reason == RefundReason.secondPayment.rawValue
+                    }
+            }
         return payment.flatMap { payments[$0].row.seller }
     }
 
