@@ -40,8 +40,8 @@ package enum RefundStep: Hashable, Sendable {
     /// Create a refund of `amount`. `part` is the number of refunds that the provider already has
     /// under the same id. Each part needs its own idempotency key.
     case make(amount: Int64, part: Int)
-    /// Refuse for now. A person has refunded money at the provider that the node doesn't know of,
-    /// and only they can say whether it was this refund's.
+    /// Wait for a review. A person has refunded money at the provider that the node doesn't know
+    /// of, and only they can say whether it was this refund's.
     case review
 
     /// The reason that the node is given for `review`.

@@ -16,8 +16,8 @@ package struct Subprocess: Sendable {
 
     package let pid: Int32
 
-    /// The program inherits no blocked signal. Of the ignored ones, it inherits only `SIGHUP`, so
-    /// that `nohup` covers it.
+    /// The program starts with no signal blocked or ignored. Only an ignored `SIGHUP` stays
+    /// ignored, so that `nohup` also protects the program.
     /// - Parameters:
     ///   - command: a path or a name in `PATH`, and the arguments.
     ///   - streams: this process's descriptor for each of the program's standard streams.
