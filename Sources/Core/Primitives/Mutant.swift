@@ -257,6 +257,14 @@
     case plainChargeDropped = "plain-charge-dropped"
     /// A refund that is recorded as paid becomes due.
     case paidRefundOwed = "paid-refund-owed"
+    /// An order is booked from its facts, although somebody else has one of its seats.
+    case statedSeatTaken = "stated-seat-taken"
+    /// An order is booked from its facts, although its payments don't cover its seats.
+    case statedShortfallBooked = "stated-shortfall-booked"
+    /// An order that is booked from its facts gets new ticket codes.
+    case statedCodesRenumbered = "stated-codes-renumbered"
+    /// A refund is due, although its order's facts say that it was paid.
+    case statedRefundOwed = "stated-refund-owed"
     /// The provider is asked for a refund, although a person may have made it there.
     case foreignRefundIgnored = "foreign-refund-ignored"
     /// A charge counts as a repetition of staff's report without a reference, even that of cash.

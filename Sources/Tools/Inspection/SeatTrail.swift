@@ -115,6 +115,11 @@ struct SeatTrail {
         case .cancelOrder(let command): return orders.contains(command.order)
         case .giveOrder(let command): return orders.contains(command.order)
         case .correctOrder(let command): return orders.contains(command.order)
+        case .bookOrders(let command):
+            return command.event == claims.event
+                && command.orders.contains { order in
+                    orders.contains(order.id) || order.seats.contains { $0.seat == claims.seat }
+                }
         case .cancelSeats(let command):
             return orders.contains(command.order) && command.seats.contains(claims.seat)
         case .observeRefund(let refund): return refunds.contains(refund.refund)
@@ -172,7 +177,8 @@ struct SeatTrail {
                 return "refused"
             }
             return end == time ? nil : "known already"
-        case .createEvent, .amendEvent, .setBlocked, .giveOrder, .correctOrder, .trackPayment,
+        case .createEvent, .amendEvent, .setBlocked, .giveOrder, .correctOrder, .bookOrders,
+            .trackPayment,
             .cancelOrder,
             .cancelSeats, .expireDue, .archiveEvent, .purgeEvent, .feature, .moveStep,
             .erasePersonalData:

@@ -43,7 +43,7 @@ struct Call {
         var head = "\(endpoint.method.name) \(target(repetition)) HTTP/1.1\r\nHost: a\r\n"
         for header in headers { head += header + "\r\n" }
         head += "Authorization: Bearer \(NodeStage.key)\r\n"
-        if endpoint == .createVenue || endpoint == .createEvent {
+        if [.createVenue, .createEvent, .bookOrders].contains(endpoint) {
             head += "Idempotency-Key: \(name) \(repetition)\r\n"
         }
         if endpoint == .webhook { head += Self.signature(of: body) }

@@ -9,6 +9,19 @@ extension WorstCalls {
         return "/seat-suggestions?quantity=2&event_ids=" + dates.joined(separator: ",")
     }
 
+    /// As many orders as a request may have, at seats that no other call takes.
+    var statedOrders: [Call] {
+        let orders = (10..<10 + BookOrders.ordersMax).map { number in
+            let seats = [0, 1].map {
+                #"{"seat_id":"S-A-7\#(number % 100 + 100 * $0 + 100)@","amount":5}"#
+            }
+            return #"{"user_id":"u\#(number)","status":"confirmed","payments":[{"amount":10}],"#
+                + #""seats":[\#(seats.joined(separator: ","))]}"#
+        }
+        let body = #"{"orders":[\#(orders.joined(separator: ","))]}"#
+        return [Call(.bookOrders, "100 orders", path(.plain, "/orders"), body)]
+    }
+
     func orders(_ endpoint: Endpoint) -> [Call] {
         let plain = Show.plain.id(8)
         let table = ["Accept: text/csv"]

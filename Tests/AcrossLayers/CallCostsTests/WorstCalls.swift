@@ -51,6 +51,7 @@ struct WorstCalls {
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue, .searchOrders,
             .readEventTotals, .suggestSeats:
             orders(endpoint)
+        case .bookOrders: statedOrders
         case .beginSession: [Call(endpoint, "one", "/sessions")]
         case .setShop: [Call(endpoint, "one", "/shop", #"{"name":"n@"}"#)]
         case .readShop: [Call(endpoint, "one", "/shop")]

@@ -62,6 +62,7 @@ extension CommandName {
         case .cancelOrder: Attempt.cancellations + Attempt.cancellationsWithFees
         case .cancelSeats: Attempt.partialCancellations
         case .correctOrder: Attempt.corrections
+        case .bookOrders: Attempt.statedOrders
         case .giveOrder: Attempt.gifts + Attempt.annotations
         case .moveStep: Attempt.moves
         case .erasePersonalData: Attempt.erasures

@@ -10,7 +10,7 @@ enum CommandName: String, CaseIterable {
     case setQueue, joinQueue, admitNext
     case hold, amendHold, releaseHold, beginPayment, bookPaid, trackPayment, observePayment
     case observeDispute
-    case correctOrder
+    case correctOrder, bookOrders
     case moveStep
     case erasePersonalData
     case settlePayment, cancelOrder, cancelSeats, giveOrder, observeRefund, expireDue
@@ -76,6 +76,7 @@ enum CommandName: String, CaseIterable {
             case .cancelSeats: .cancelSeats
             case .giveOrder: .giveOrder
             case .correctOrder: .correctOrder
+            case .bookOrders: .bookOrders
             case .moveStep: .moveStep
             case .erasePersonalData: .erasePersonalData
             case .observeRefund: .observeRefund
@@ -95,7 +96,7 @@ enum CommandName: String, CaseIterable {
         case .drawingPart: true
         case .admitGuests, .letOut: false
         case .setWishes, .makeWish, .withdrawWish: false
-        case .issueCertificate, .correctOrder: false
+        case .issueCertificate, .correctOrder, .bookOrders: false
         // It always goes through the log, so that its duration reveals nothing.
         case .resendTickets: true
         case .admitNext: true

@@ -41,7 +41,7 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
         [
             .createVenue, .createEvent, .amendEvent, .setBlocked, .readEventLog,
             .listEventPayments, .readSeatHistory, .readLedger, .listVenues, .amendVenue,
-            .readSeatingPlan,
+            .readSeatingPlan, .bookOrders,
             .erasePersonalData, .setDrawing, .admitGuests, .letOut, .readAttendance, .listTickets,
             .searchTickets, .readTicketEvent,
         ], [401, 403, 403, 200, 403, 403, 200]

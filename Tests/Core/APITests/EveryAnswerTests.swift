@@ -97,6 +97,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.setWishes, .outcome(.wishes(.list(Sample.wishList)))), (.withdrawWish, .outcome(.released)),
     (.makeWish, .outcome(.wishes(.wish(Sample.wish, .replayed)))),
     (.reissueOrder, .outcome(.order(Sample.orderView(), .first))),
+    (.bookOrders, .outcome(.orders([Sample.orderView()], .first))),
     (.resendTickets, .outcome(.done)),
     (.setShop, .outcome(.feature(.shop(.blank)))),
     (.refundOrder, .outcome(.order(Sample.orderView(), .first))),

@@ -38,6 +38,27 @@ extension CommandSamples {
         ).only(["of a charge": { $0.charge = "r" }]),
     ].flatMap(\.self)
 
+    static let statedOrders = CommandForms(
+        "unreleased", "bookOrders",
+        BookOrders(event: id(1), orders: [StatedOrder(id(2), hold: id(3), user: "u")]),
+        { .bookOrders($0) }
+    ).with([
+        "with every fact": { command in
+            var seat = StatedOrder.Seat(SeatIndex(4), amount: 5)
+            (seat.refunded, seat.type, seat.category) = (1, "child", "Premium")
+            var payment = StatedOrder.Payment(id(6), amount: 7)
+            (payment.method, payment.reference, payment.seller) = ("card", "ch", "shop")
+            var refund = StatedOrder.Refund(id(8), of: id(6), amount: 1)
+            (refund.isGoodwill, refund.paid) = (true, PaidRefund(method: "cash", reference: "re"))
+            var order = command.orders[0]
+            (order.seats, order.payments, order.refunds) = ([seat], [payment], [refund])
+            (order.isCancelled, order.isReissue, order.isKeyed) = (true, true, true)
+            (order.codeNumber, order.annotations) = (9, Annotations(reference: "r"))
+            order.exchange = SeatExchange(order: id(10), seats: seats)
+            command.orders = [order]
+        }
+    ])
+
     static let corrections = [
         CommandForms(
             "6a18edf", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),

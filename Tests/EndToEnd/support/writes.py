@@ -359,6 +359,14 @@ def refund_during_a_payment(stage: Stage) -> Story:
     return Story(refund, stage.watch(order, "refunded"), pay, is_refused=True)
 
 
+@story("POST /events/{id}/orders")
+def import_a_seat_that_is_held(stage: Stage) -> Story:
+    release = Call("DELETE", stage.hold())
+    order = {"user_id": "ann", "status": "confirmed", "seats": [{"seat_id": SEAT, "amount": 0}]}
+    book = Call("POST", f"{stage.event}/orders", {"orders": [order]}, new_key())
+    return Story(book, stage.count(f"{stage.event}/orders"), release, is_refused=True)
+
+
 @story("DELETE /users/{id}/personal-data")
 def erase_a_name(stage: Stage) -> Story:
     order, _ = stage.order()

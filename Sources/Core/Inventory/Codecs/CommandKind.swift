@@ -125,6 +125,7 @@ package enum CommandKind: UInt8, Sendable {
     case describeEvent = 110
     /// `setAllotment` that says what becomes of its seats when it closes.
     case setAllotmentEnd = 111
+    case bookOrders = 112
 
     var isOfSystemShard: Bool { rawValue < 16 }
 
@@ -156,6 +157,7 @@ package enum CommandKind: UInt8, Sendable {
             .bookPledged, .passGoodwill, .namedWish, .resendTickets, .publishAddressedVenue,
             .addressVenue, .setShop, .createDescribedEvent, .describeEvent, .setAllotmentEnd:
             .v10
+        case .bookOrders: .v16
         }
     }
 }

@@ -69,6 +69,7 @@ extension Command {
         case .shard(let shard, .cancelSeats(let seats)): visitor.visit(seats, shard)
         case .shard(let shard, .giveOrder(let order)): visitor.visit(order, shard)
         case .shard(let shard, .correctOrder(let order)): visitor.visit(order, shard)
+        case .shard(let shard, .bookOrders(let orders)): visitor.visit(orders, shard)
         case .shard(let shard, .moveStep(let step)): visitor.visit(step, shard)
         case .shard(let shard, .erasePersonalData(let step)): visitor.visit(step, shard)
         case .shard(let shard, .observeRefund(let refund)): visitor.visit(refund, shard)
@@ -128,6 +129,7 @@ extension CommandReader {
         case .cancelSeats, .cancelSeatsFor: .shard(shard, .cancelSeats(try read(kind)))
         case .giveOrder, .annotateOrder: .shard(shard, .giveOrder(try read(kind)))
         case .reissueOrder, .refundOrder: .shard(shard, .correctOrder(try read(kind)))
+        case .bookOrders: .shard(shard, .bookOrders(try read(kind)))
         case .pledgeSeats, .pledgeForPayment, .releasePledge, .finishMove, .refundMove,
             .passGoodwill:
             .shard(shard, .moveStep(try read(kind)))

@@ -88,7 +88,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         case .createEvent, .amendEvent, .setBlocked, .feature, .releaseHold, .beginPayment,
             .bookPaid, .trackPayment, .observePayment, .observeDispute, .settlePayment,
             .cancelOrder, .cancelSeats, .giveOrder, .correctOrder, .moveStep, .erasePersonalData,
-            .observeRefund,
+            .observeRefund, .bookOrders,
             .expireDue, .archiveEvent, .purgeEvent:
             throw .invalidValue(kind: CommandKind.bySeller.rawValue)
         }

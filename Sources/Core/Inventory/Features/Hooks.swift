@@ -344,6 +344,19 @@ extension EventShard {
         with(\.resending) { $0.didChangeAddress(ofOrder: index, &$1) }
     }
 
+    /// The order was booked from its facts, outside the sale's rules.
+    mutating func didBookAsStated(_ index: OrderIndex) {
+        Certificates.recordExemption(of: index, &self)
+    }
+
+    mutating func didCancelAsStated(
+        _ seats: [SeatIndex], ofOrder index: OrderIndex, at now: WallTime
+    ) {
+        with(\.eventLogs) {
+            $0.log(.orderCancelled, of: $1.orders[index].row.id, seats, at: now, $1)
+        }
+    }
+
     mutating func didReissue(_ index: OrderIndex, of former: OrderIndex) {
         Certificates.recordReissue(index, of: former, &self)
     }

@@ -16,7 +16,14 @@ package struct Fare: Hashable, Sendable {
     package var type: String?
     /// Whether a seller has set the amount. It then stays, whatever type the buyer chooses.
     package var isSetBySeller: Bool
-    package init(seat: SeatIndex, amount: Int64, type: String? = nil, isSetBySeller: Bool = false) {
+    /// The id of the category that `BookOrders` has named. Otherwise the event's history has it.
+    package var category: String?
+
+    package init(
+        seat: SeatIndex, amount: Int64, type: String? = nil, isSetBySeller: Bool = false,
+        category: String? = nil
+    ) {
+        self.category = category
         self.seat = seat
         self.amount = amount
         self.type = type
@@ -33,6 +40,7 @@ extension Fare: FieldValue {
         try visitor.field("amount", &amount)
         try visitor.field("ticket_type", &type)
         try visitor.field("set_by_seller", &isSetBySeller)
+        try visitor.gained("category", &category)
     }
 }
 

@@ -80,6 +80,8 @@ extension Inventory {
                 _ = eventShards[index].apply(
                     .releaseHold(hold.id), at: eventShards[index].clock, scope)
             }
+            // A hold that has ended can't change, and a lost order needs its hold's id.
+            eventShards[index].forgetHolds(endedBy: WallTime(.max), atMost: .max)
         }
         return paused
     }

@@ -15,6 +15,7 @@ enum KeyDigest {
         case offer = 52
         case correction = 53
         case secondCharge = 54
+        case statedOrder = 55
     }
 
     static func of(_ domain: Domain, _ first: String, _ second: String = "") -> UInt128 {

@@ -16,6 +16,8 @@ extension Outcome {
             4 * order.seats.count + (order.terms?.estimatedBytes ?? 0)
                 + 256
                 * (order.payments.count + order.formerPayments.count + order.openRefunds.count)
+        case .orders(let orders, _):
+            orders.reduce(0) { $0 + Outcome.order($1, .first).estimatedBytes }
         case .refused(.seatsUnavailable(let conflicts, _)): 16 * conflicts.count
         case .refundsDue(let refunds): 32 * refunds.count
         case .blocked(_, _, let orders): 32 * (orders?.count ?? 0)

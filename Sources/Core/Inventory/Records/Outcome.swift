@@ -20,6 +20,7 @@ package indirect enum Outcome: Sendable {
     /// The payment that the command started or found. Its order shows how far it has come.
     case payment(PaymentDetails, Replay)
     case order(OrderView, Replay)
+    case orders([OrderView], Replay)
     /// The ledger has a payout of this amount for the refund.
     case paidOut(amount: Int64, Replay)
     /// The answer to a report of a payout's status.
@@ -84,6 +85,8 @@ package enum Refusal: Error, Hashable, Sendable {
     case refundPaid
     /// The seats were exchanged or reissued.
     case orderReplaced(by: OrderID)
+    /// The order at this position of a `BookOrders` can't be booked.
+    case factsRefused(Int, StatedOrderError)
 }
 
 /// An error in an event's prices. A text is a key, or names what has no price.

@@ -34,8 +34,9 @@ extension NodeCore {
             isOurs($0) && Owner.isVisible(inventory.owner(of: $0), to: organization)
         }
         guard isKnown else { return .outcome(.refused(.notFound(.event))) }
+        let time = clocks.log?.stamp(at: now.monotonic) ?? inventory.clock
         do {
-            return .feature(.suggestedSeats(try inventory.seats(for: wanted)))
+            return .feature(.suggestedSeats(try inventory.seats(for: wanted, at: time)))
         } catch {
             return .outcome(.refused(error))
         }

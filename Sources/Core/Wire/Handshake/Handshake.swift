@@ -79,8 +79,8 @@ extension HandshakeError: CustomStringConvertible {
             "belongs to cluster \(cluster.hex), group \(group.rawValue)"
         case .otherOrigin(let origin):
             "has a log with a different origin (members \(origin)). Compare `members` and `shards` "
-                + "on all nodes. Restore a cluster from the same backup on all nodes, with --open "
-                + "on all or none, and again if only some restores set the clock back. To add a "
+                + "on all nodes. Restore a cluster from the same backup on all nodes, with the "
+                + "same --repair or --open, and again if only some restores set the clock back. To add a "
                 + "node to an existing cluster, or to bring one back to a restored cluster, "
                 + "initialise it with --join"
         case .wrongSecret: "has a different cluster secret"

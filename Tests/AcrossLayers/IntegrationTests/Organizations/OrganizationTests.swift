@@ -37,6 +37,7 @@ private struct Belongings {
         let hold = "/reservations/\(hold)"
         let paid = #""paid":{"method":"cash","reference":"r","amount":1000,"currency":"EUR"}"#
         let seats = Array(repeating: "[1,1]", count: 20).joined(separator: ",")
+        let imported = #"{"orders":[{"user_id":"w","status":"cancelled","seats":[]}]}"#
         let drawing = "/venues/\(tenant.venue)/drawing"
         return [
             ("setDrawing", Call(.put, drawing, #"{"size":[9,9],"seats":{"S":{"A":[\#(seats)]}}}"#)),
@@ -98,6 +99,7 @@ private struct Belongings {
             ),
             ("reissueOrder", .post("/orders/\(lost)/reissue").with("Idempotency-Key", "k")),
             ("cancelOrder", .post("/orders/\(order)/cancel")),
+            ("bookOrders", .post(event + "/orders", imported).with("Idempotency-Key", "k")),
             ("listEventOrders", .get(event + "/orders")),
             ("listEventOrders", .get(event + "/orders").with("Accept", "text/csv")),
             ("suggestSeats", .get("/seat-suggestions?quantity=1&event_ids=\(tenant.event)")),

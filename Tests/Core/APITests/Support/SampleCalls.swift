@@ -28,7 +28,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
             .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory, .readEventTotals:
             Sample.eventText
-        case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
+        case .setAllotment, .listAllotments, .readEventLog, .bookOrders: Sample.eventText
         case .issueCertificate, .readCertificate, .resendTickets: Sample.eventText
         case .revokeKey: sampleKey.content.id.text
         case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText

@@ -12,7 +12,7 @@ enum CommandSamples {
 
     static let samples =
         Release.first + Release.second + third + scheduledCancellations + corrections + shops
-        + refundWaits + sellersReports + namedPrices + localStarts + hallChanges
+        + refundWaits + sellersReports + namedPrices + localStarts + hallChanges + statedOrders
     private static let refundWaits = RefundWait.allCases.map { wait in
         let report = ObserveRefund(refund: id(1), reference: "", status: .delayed, wait: wait)
         return Sample(

@@ -26,6 +26,9 @@ extension SampleSale {
         #"resendTickets $event {"email":"ann@example.org"}"#, "beginSession",
         #"setShop {"name":"Globe ~","logo_url":"/logo.png"}"#, "readShop",
         #"refundOrder $order {"amount":100}"#,
+        #"bookOrders $event {"orders":[{"user_id":"~","status":"cancelled","#
+            + #""seats":[{"seat_id":"STALLS-A-1","amount":100}],"payments":[{"amount":100}],"#
+            + #""refunds":[{"amount":60,"status":"due"}]}]}"#,
         #"reissueOrder $sold {"user_id":"bob","holder":{"name":"Bob"}}"#,
         #"cancelOrder $order {"seat_ids":["STALLS-A-1"],"refund":100}"#,
         #"amendEvent $event {"prices":{"*":4000},"ends_at":"2027-01-16T22:00:00Z"}"#,

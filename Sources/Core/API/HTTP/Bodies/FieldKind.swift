@@ -56,6 +56,18 @@ struct SharedIDKind: FieldKind {
     }
 }
 
+/// An id that Holdfast has made, such as `pay_…`.
+struct ResourceIDKind<Kind: ResourceKind>: FieldKind {
+    var schema: Schema { .id(ResourceID<Kind>.self) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> ResourceID<Kind> {
+        if let id = ResourceID<Kind>(try body.json.string()) { return id }
+        guard body.firstProblem == nil else { return .blank }
+        body.reject(.invalid(body.json.path, "must be an id such as \(Kind.prefix)…"))
+        return .blank
+    }
+}
+
 /// Any string. The body checks it itself, and `schema` only describes it.
 struct TextKind: FieldKind {
     let schema: Schema

@@ -44,6 +44,7 @@ extension Incoming {
         case .holdCommitted(let order):
             Problem(.holdCommitted, "The hold was already booked as order \(order.text).")
         case .orderReplaced(let successor): replaced(by: successor)
+        case .factsRefused(let position, let reason): reason.problem(at: position)
         case .holdExpired: Problem(.holdExpired, "The hold has expired.")
         case .holdReleased where endpoint == .reissueOrder:
             Problem(.holdReleased, "The order has no tickets. It is unpaid or cancelled.")
@@ -61,6 +62,11 @@ extension Incoming {
                 "must be from \(bounds.minSeconds) to \(bounds.maxSeconds)")
         case .paymentDeclined(let payment): payment.cause.problem
         case .unknownSeat: unknownSeats([])
+        // A suggestion has the fields of a pick as its parameters.
+        case .optionRefused(.unknownSection) where endpoint == .suggestSeats:
+            .unprocessable("sections", "names a section that one of the dates lacks")
+        case .optionRefused(.unknownCategory) where endpoint == .suggestSeats:
+            .unprocessable("category", "is not a category of every date")
         case .pricesInvalid(let reason): reason.problem(in: "prices")
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")

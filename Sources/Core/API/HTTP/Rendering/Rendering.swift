@@ -77,6 +77,10 @@ struct Rendering {
         case .released: return incoming.response(.noContent) { _ in }
         case .payment, .venue: unexpected(.outcome(outcome))
         case .order(let order, let replay): return self.order(order, replay)
+        case .orders(let orders, let replay):
+            var response = uncached(.bookedOrders, orders, isForSeller: true)
+            if replay == .replayed { response.headers.add("Idempotent-Replayed", "true") }
+            return response
         case .paidOut(let amount, _):
             return incoming.json(.ok, .paidOut, (incoming.parameter, amount))
         case .payout(let payout, _):

@@ -17,7 +17,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
     case searchOrders, readEventTotals, suggestSeats
-    case reissueOrder, refundOrder
+    case reissueOrder, refundOrder, bookOrders
     case readLedger, listOpenRefunds
     case erasePersonalData
     case beginSession, resendTickets

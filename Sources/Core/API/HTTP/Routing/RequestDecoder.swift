@@ -140,6 +140,7 @@ package final class RequestDecoder: Sendable {
         case .createVenue, .setDrawing, .readSeatingPlan: configuration.venueBodyBytesMax
         // Allow 512 bytes for each scan of a batch.
         case .admitGuests: max(configuration.bodyBytesMax, AdmitGuests.scansMax * 512)
+        case .bookOrders: max(configuration.bodyBytesMax, StatedOrdersBody.bytesMax)
         default: configuration.bodyBytesMax
         }
     }

@@ -34,7 +34,7 @@ struct RouteGroup: Sendable {
         .sellerPayments,
         .suggestions,
         .orders, .backOffice,
-        .corrections, .ledger,
+        .corrections, .statedOrders, .ledger,
         .personalData,
         .sessions, .resending,
         .door,

@@ -21,6 +21,7 @@ struct EventBody: RequestBody {
     private var endsAt: WallTime?
     private var ticketTypes: TicketTypeList?
     private var description, imageURL: String?
+    fileprivate var lostID: EventID?
     fileprivate var priceCategories: [SeatCategory]?
 
     init(bounds: HoldTTL) { self.bounds = bounds }
@@ -38,6 +39,7 @@ struct EventBody: RequestBody {
         fields.nullable("ends_at", &endsAt, .time)
         fields.nullable("ticket_types", &ticketTypes, TicketTypesKind())
         fields.nullable("price_categories", &priceCategories, PriceCategoriesKind())
+        fields.nullable("event_id", &lostID, ResourceIDKind<EventKind>())
         fields.nullable("listed", &isListed, .flag)
         fields.nullable("description", &description, .description)
         fields.nullable("image_url", &imageURL, .link)
@@ -107,10 +109,19 @@ extension Request {
         let key = try incoming.requiredIdempotencyKey()
         let event = try body(EventBody(bounds: configuration.holdTTL))
         if event.priceCategories?.haveSeats == true { incoming.level = .v16 }
+        if let id = event.lostID {
+            guard incoming.role == .admin else {
+                throw Problem(.forbidden, field: "event_id", "requires a key with role admin")
+            }
+            guard id.group == configuration.group, id.shard.rawValue < configuration.shardCount
+            else { throw .unprocessable("event_id", "is not an id of this cluster") }
+        }
         return try key.operation { key throws(Problem) in
-            let id = EventID.derived(
-                owner: incoming.owner, key: key, in: configuration.group,
-                shardCount: configuration.shardCount)
+            let id =
+                event.lostID
+                ?? EventID.derived(
+                    owner: incoming.owner, key: key, in: configuration.group,
+                    shardCount: configuration.shardCount)
             let command = try event.command(id, of: incoming.owner)
             try configuration.requireOwnGroup(command.venue.group)
             return .createEvent(command)

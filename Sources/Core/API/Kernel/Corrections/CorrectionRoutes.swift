@@ -64,7 +64,7 @@ private struct GoodwillBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("amount", &amount, IntegerKind(1...Int64.max))
-        fields.nullable("payment_id", &payment, PaymentIDKind())
+        fields.nullable("payment_id", &payment, ResourceIDKind<PaymentKind>())
         fields.optional("paid", &paid, .object(PaidRefund.blank, .paidRefund))
     }
 }
@@ -78,16 +78,6 @@ extension PaidRefund: RequestBody {
     func check() throws(Problem) {
         guard method == ObserveRefund.sameMoney else { return }
         throw .unprocessable("paid.method", "is reserved for two reports of the same money")
-    }
-}
-
-private struct PaymentIDKind: FieldKind {
-    var schema: Schema { .id(PaymentID.self) }
-
-    func read(_ body: inout BodyReader) throws(JSONError) -> PaymentID {
-        if let id = PaymentID(try body.json.string()) { return id }
-        body.reject(.invalid(body.json.path, "must be a payment's id"))
-        return .blank
     }
 }
 

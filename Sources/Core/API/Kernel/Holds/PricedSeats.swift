@@ -97,7 +97,7 @@ struct PricedSeats {
         }
         if event.categories != nil, let number = firstHold ?? hold {
             bytes.appendLiteral(#","category":"#)
-            event.category(of: seat, atHold: number).appendJSON(to: &bytes)
+            (fare.category ?? event.category(of: seat, atHold: number)).appendJSON(to: &bytes)
         }
         guard let type = fare.type else { return bytes.appendLiteral(#","ticket_type":null}"#) }
         bytes.appendLiteral(#","ticket_type":"#)

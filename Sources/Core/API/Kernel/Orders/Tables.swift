@@ -96,7 +96,8 @@ extension OrderMoney {
         return wanted.map { seat in
             let location = event.layout.location(of: seat.index)
             let category = (order.terms?.firstHold ?? order.holdNumber).flatMap {
-                event.category(of: seat.index, atHold: $0)
+                event.fare(of: seat.index, atHold: $0, own: order.terms?.fares ?? []).category
+                    ?? event.category(of: seat.index, atHold: $0)
             }
             let price = seat.price.map { "\($0)" } ?? ""
             return [

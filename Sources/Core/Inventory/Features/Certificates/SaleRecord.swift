@@ -79,6 +79,10 @@ struct OrderOrigin: Hashable, Sendable {
     var limit: UInt32?
     /// Oldest first.
     var certified: [CertifiedSeats] = []
+    /// For an order that `BookOrders` has booked, the number in its ticket codes.
+    var statedCodeNumber: UInt32?
+
+    var isStated: Bool { statedCodeNumber != nil }
 
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
@@ -88,6 +92,7 @@ struct OrderOrigin: Hashable, Sendable {
         try visitor.added("certified", &certified, since: .v9)
         try visitor.added("bought_under_limit", &limit, since: .v10)
         try visitor.added("resent_at", &resentAt, since: .v10)
+        try visitor.added("code_no", &statedCodeNumber, since: .v16)
     }
 }
 

@@ -202,6 +202,13 @@ extension Certificates {
         }
     }
 
+    /// Shows an order as a seller's, under no limit, so that it doesn't seem to break a rule.
+    static func recordExemption(of index: OrderIndex, _ kernel: inout some CertificateKernel) {
+        kernel.updateOrigin(ofOrder: index) { origin in
+            (origin.admissionBasis, origin.limit) = (AdmissionBasis(kind: .seller), .max)
+        }
+    }
+
     /// How many of the hold's seats replace seats that another buyer has handed over.
     ///
     /// For example, the limit is 4 seats per user. Bob buys 4, and Ann hands him 2 more, which

@@ -141,10 +141,8 @@ extension Doors {
     func listedTicket(for seat: SeatIndex, inOrder order: OrderIndex, _ kernel: some DoorKernel)
         -> TicketPage.Ticket
     {
-        let id = kernel.orders[order].row.id
         let number = order.number
-        var ticket = TicketPage.Ticket(
-            seat: seat, code: TicketCode(order: id, number: number, seat: seat))
+        var ticket = TicketPage.Ticket(seat: seat, code: kernel.orders[order].row.code(of: seat))
         ticket.type = kernel.ticketType(of: seat, inOrder: order)
         // The seat's check-ins may belong to an earlier order, whose ticket was cancelled.
         if let row = byEvent[kernel.orders[order].row.eventNumber]?[seat], row.orderNumber == number

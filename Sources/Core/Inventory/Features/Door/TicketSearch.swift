@@ -65,23 +65,9 @@ extension Doors {
 }
 
 extension KernelView {
-    /// The event of this shard that the code belongs to, unless it is archived. A code has its
-    /// order's number only modulo `numberPeriod`, so every order with that remainder is tried.
+    /// The event of this shard that the code belongs to, unless it is archived.
     fileprivate func liveEvent(of code: TicketCode) -> EventID? {
-        let lastOrderNumber = events.presentIndices.reduce(0) {
-            max($0, events[$1].orders.last?.number ?? 0)
-        }
-        for number in stride(
-            from: code.orderNumber, through: lastOrderNumber, by: Int(TicketCode.numberPeriod))
-        where orders.contains(OrderIndex(number: number)) {
-            let row = orders[OrderIndex(number: number)].row
-            let event = row.eventIndex
-            if !events[event].isArchived,
-                TicketCode(order: row.id, number: number, seat: code.seat) == code
-            {
-                return events[event].row.content.event
-            }
-        }
-        return nil
+        guard let order = order(with: code), !isArchived(order: order) else { return nil }
+        return events[orders[order].row.eventIndex].row.content.event
     }
 }

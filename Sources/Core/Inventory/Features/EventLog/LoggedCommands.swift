@@ -13,7 +13,7 @@ extension ShardCommand {
         switch self {
         case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
             .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .correctOrder,
-            .observeRefund, .observeDispute,
+            .observeRefund, .observeDispute, .bookOrders,
             .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
         // Holds, and moves to another event, are attributed only when they begin an exchange.
@@ -127,7 +127,7 @@ extension EventLogs {
             log(.exchangeOffered, of: exchange.order, exchange.seats, at: now, kernel)
         case .beginPayment, .bookPaid, .feature(.waitingRoom(.join)),
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
-            .observePayment, .expireDue, .archiveEvent, .purgeEvent,
+            .observePayment, .expireDue, .archiveEvent, .purgeEvent, .bookOrders,
             .erasePersonalData, .feature(.door), .feature(.wishes),
             .feature(.certificate), .feature(.resend):
             break
@@ -231,7 +231,7 @@ extension EventLogs {
         log(row, kernel.level)
     }
 
-    private mutating func log(
+    mutating func log(
         _ action: LoggedAction, of order: OrderID, _ seats: [SeatIndex] = [],
         subject: String? = nil, at now: WallTime, _ kernel: some EventLogKernel
     ) {

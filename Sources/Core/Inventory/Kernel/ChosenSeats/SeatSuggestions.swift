@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// Asks for the best seats that are free on all dates of a season.
 package struct SeatSuggestion: Sendable {
@@ -17,13 +17,16 @@ package struct SeatSuggestion: Sendable {
 extension Inventory {
     /// Chooses as a pick at the first date does, among the seats that every date would accept.
     /// - Returns: the seats' ids.
-    package func seats(for wanted: SeatSuggestion) throws(Refusal) -> [String] {
+    package func seats(for wanted: SeatSuggestion, at now: WallTime) throws(Refusal) -> [String] {
         var dates: [(state: EventState, content: EventContent)] = []
         for id in wanted.events {
             let state = read(id.shard) { shard in shard.eventIndex(id).map { shard.events[$0] } }
             guard let state, let content = state.content else { throw .notFound(.event) }
             guard !state.isArchived else { throw .eventArchived }
             guard !state.isCancelled else { throw .saleClosed(.cancelled) }
+            guard now < content.event.overAt, content.status != .ended else {
+                throw .saleClosed(.ended)
+            }
             dates.append((state, content))
         }
         guard var common = dates.first?.state, let first = dates.first?.content else {

@@ -155,7 +155,7 @@ extension Inventory {
         return true
     }
 
-    /// The queries for the rows that one command names. No command needs the file to tell that a
+    /// The queries for the rows that one command names. Other commands need no file to tell that a
     /// new id is unused, because new ids are random, or derived from those of the same order.
     private func queries(
         for command: ShardCommand, in id: ShardID, among commands: [Command]
@@ -176,6 +176,15 @@ extension Inventory {
         case .cancelSeats(let command): queries(for: command.order)
         case .giveOrder(let command): queries(for: command.order)
         case .correctOrder(let command): queries(for: command.order)
+        // The caller chooses these ids, so a cold order may have any of them.
+        case .bookOrders(let command):
+            command.orders.flatMap { order -> [ColdOrderQuery] in
+                let ofMoney: [[ColdOrderQuery]] =
+                    order.statedPayments.map { queries(for: $0.id) }
+                    + order.refunds.map { queries(for: $0.id) }
+                let ofHolds = [order.hold, order.spareHold].flatMap { queries(for: $0) }
+                return queries(for: order.id) + ofHolds + ofMoney.joined()
+            }
         case .moveStep(let step): queries(for: step.order)
         case .observeRefund(let command): queries(for: command.refund)
         case .erasePersonalData(let erasure):

@@ -24,9 +24,9 @@ package struct OrderLookup: Sendable {
     package init(_ sent: String, after: OrderPosition? = nil, limit: Int) {
         let text = sent.normalized
         let address = text.contains("@") ? EmailAddress.key(of: text) : nil
-        texts = [sent, text, address, OrderNumber(typed: text)?.text].compactMap(\.self)
-        keys = Set(texts.map(ColdOrderKey.init(text:))).sorted { $0.bits < $1.bits }
         code = TicketCode(text)
+        texts = [sent, text, address, OrderNumber(typed: text)?.text, code?.text].compactMap(\.self)
+        keys = Set(texts.map(ColdOrderKey.init(text:))).sorted { $0.bits < $1.bits }
         ids = (OrderID(text), PaymentID(text), RefundID(text))
         self.after = after
         self.limit = min(limit, Self.limitMax)
@@ -47,6 +47,9 @@ extension ColdOrder {
             texts += (payment.storedMovements ?? []).filter { $0.refund > 0 }.map(\.reference)
         }
         for refund in refunds { texts += [refund.reference] + refund.payouts.map(\.reference) }
+        if order.hasForeignCodes {
+            texts += (terms?.fares ?? []).map { order.code(of: $0.seat).text }
+        }
         return texts.filter { !$0.isEmpty }
     }
 
@@ -77,7 +80,8 @@ extension Inventory {
         all += lookup.ids.payment.map { queries(for: $0) } ?? []
         all += lookup.ids.refund.map { queries(for: $0) } ?? []
         all += queriesInEachShard { shard in
-            shard.numbers(of: lookup.code).filter { !shard.orders.contains($0) }
+            (lookup.code.map { shard.orders(suggestedBy: $0) } ?? [])
+                .filter { !shard.orders.contains($0) }
                 .compactMap { shard.query(ColdOrderKey(number: $0.number)) }.first
         }
         let first = lookup.after.map { ~$0.createdAt.rawValue } ?? .min
@@ -148,19 +152,6 @@ extension EventShard {
         let byID =
             lookup.ids.order.flatMap { rawIndex(of: $0) }
             ?? payment.map { orderIndex(ofPayment: $0) }
-        let byCode = numbers(of: lookup.code).first { index in
-            guard let code = lookup.code, orders.contains(index) else { return false }
-            return TicketCode(order: orders[index].row.id, number: index.number, seat: code.seat)
-                == code
-        }
-        return [byID, byCode].compactMap(\.self)
-    }
-
-    /// The orders that the code may belong to. It has only the low bits of its order's number.
-    fileprivate func numbers(of code: TicketCode?) -> [OrderIndex] {
-        guard let code else { return [] }
-        return stride(
-            from: code.orderNumber, to: orders.endIndex.number, by: Int(TicketCode.numberPeriod)
-        ).filter { $0 > 0 }.map(OrderIndex.init(number:))
+        return [byID, lookup.code.flatMap { order(with: $0) }].compactMap(\.self)
     }
 }

@@ -169,6 +169,7 @@ extension ShardCommand {
     fileprivate var keepsSeller: Bool {
         if case .correctOrder = self { return true }
         if case .settlePayment = self { return true }
+        if case .bookOrders = self { return true }
         return false
     }
 }

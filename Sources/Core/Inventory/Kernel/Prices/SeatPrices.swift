@@ -165,3 +165,11 @@ struct PriceList {
 
     func own(_ id: [UInt8]) -> Int64? { amounts[id] }
 }
+
+extension Layout {
+    /// What the seats with these ids cost by the price list. An unknown seat costs nothing.
+    package func prices(of ids: [String], in list: [SectionPrice]) -> [Int64] {
+        let prices = SeatPrices(list, in: self)
+        return ids.map { index(ofSeat: $0).flatMap { prices.price(of: $0, in: self) } ?? 0 }
+    }
+}

@@ -103,12 +103,15 @@ extension EventShard {
         let firstHold = holdTerms[forRules: hold]?.firstHold ?? hold
         for seat in orders[index].row.seats {
             let section = content.layout.section(of: seat)
-            let price = content.fare(of: seat, atHold: hold, own: fares).amount
+            let fare = content.fare(of: seat, atHold: hold, own: fares)
+            let price = fare.amount
             events[event].sales?.bySection[section, default: SoldSeats()].count += factor
             events[event].sales?.bySection[section]?.revenue += Int64(factor) * price
-            guard let category = content.categoryNumber(of: seat, atHold: firstHold) else {
-                continue
-            }
+            let stated = fare.category.flatMap { content.categories?.number(of: $0) }
+            guard
+                let category = stated.map({ Int($0) })
+                    ?? content.categoryNumber(of: seat, atHold: firstHold)
+            else { continue }
             events[event].sales?.byCategory[category, default: SoldSeats()].count += factor
             events[event].sales?.byCategory[category]?.revenue += Int64(factor) * price
         }

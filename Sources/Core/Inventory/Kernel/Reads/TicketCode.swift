@@ -48,7 +48,7 @@ package struct TicketCode: Hashable, Sendable {
     private var locator: UInt64 { UInt64(bits % (1 << 40)) ^ Self.mask(of: UInt64(bits >> 40)) }
     var seat: SeatIndex { SeatIndex(UInt32(locator >> Self.numberBits)) }
     /// The order's number, modulo `numberPeriod`.
-    var orderNumber: UInt64 { locator % Self.numberPeriod }
+    package var orderNumber: UInt64 { locator % Self.numberPeriod }
 
     package var text: String {
         String(unsafeUninitializedCapacity: Self.length) { buffer in
@@ -77,8 +77,21 @@ extension OrderView {
     }
 
     package func code(of seat: SeatIndex) -> TicketCode {
-        TicketCode(order: id, number: number, seat: seat)
+        TicketCode(order: id, number: UInt64(codeNumber), seat: seat)
     }
+}
+
+extension OrderRow {
+    /// The number in the order's codes. An order that a restore had lost gets a new `number`,
+    /// because numbers must rise without gaps, but keeps this one.
+    var codeNumber: UInt32 { origin.statedCodeNumber ?? UInt32(number % TicketCode.numberPeriod) }
+
+    func code(of seat: SeatIndex) -> TicketCode {
+        TicketCode(order: id, number: UInt64(codeNumber), seat: seat)
+    }
+
+    /// Whether the order's codes don't say where it is.
+    var hasForeignCodes: Bool { codeNumber != number % TicketCode.numberPeriod }
 }
 
 extension KernelView {
@@ -89,25 +102,22 @@ extension KernelView {
         return holds.row(at: slot).orderIndex
     }
 
-    /// The index of the order for which the code was made, even if the ticket is no longer valid.
-    func order(with code: TicketCode, ofEvent index: EventIndex) -> OrderIndex? {
-        guard let first = events[index].orders.first?.number,
-            let last = events[index].orders.last?.number
-        else { return nil }
-        // A code has only the low bits of the order's number, so each number with those is tried.
-        let period = TicketCode.numberPeriod
-        // `first / period * period` rounds down to a multiple of the period.
-        for number in stride(
-            from: first / period * period + code.orderNumber, through: last, by: Int(period))
-        {
-            let order = OrderIndex(number: number)
-            if orders.contains(order), orders[order].row.eventNumber == events[index].row.number,
-                TicketCode(order: orders[order].row.id, number: number, seat: code.seat) == code
-            {
-                return order
-            }
+    /// The orders that the code may belong to. It has only the low bits of its order's number.
+    func orders(suggestedBy code: TicketCode) -> [OrderIndex] {
+        stride(from: code.orderNumber, to: orders.endIndex.number, by: Int(TicketCode.numberPeriod))
+            .filter { $0 > 0 }.map(OrderIndex.init(number:))
+            + (ordersByForeignCode[UInt32(code.orderNumber)] ?? [])
+    }
+
+    /// The order in memory for which the code was made, even if the ticket is no longer valid.
+    func order(with code: TicketCode) -> OrderIndex? {
+        orders(suggestedBy: code).first {
+            orders.contains($0) && orders[$0].row.code(of: code.seat) == code
         }
-        return nil
+    }
+
+    func order(with code: TicketCode, ofEvent index: EventIndex) -> OrderIndex? {
+        order(with: code).flatMap { orders[$0].row.eventIndex == index ? $0 : nil }
     }
 }
 

@@ -133,14 +133,17 @@ extension EventShard {
     private mutating func recordFees(
         for seats: [SeatIndex], refunding amount: Int64, ofOrder index: OrderIndex
     ) {
-        let row = orders[index].row
+        let fees = fees(for: seats, refunding: amount, of: orders[index].row)
+        if !fees.isEmpty { updateOrder(index) { $0.changeTerms { $0.fees += fees } } }
+    }
+
+    func fees(for seats: [SeatIndex], refunding amount: Int64, of row: OrderRow) -> [Fare] {
         var rest = amount
-        let fees = seats.map { seat in
+        return seats.map { seat in
             let price = price(of: [seat], ofHold: row.holdNumber, event: row.eventIndex)
             defer { rest = max(0, rest - price) }
             return Fare(seat: seat, amount: max(0, price - rest))
         }.filter { $0.amount > 0 }
-        if !fees.isEmpty { updateOrder(index) { $0.changeTerms { $0.fees += fees } } }
     }
 
     /// Creates a due refund of the fund, for seats of the order at `index`. After an exchange, the

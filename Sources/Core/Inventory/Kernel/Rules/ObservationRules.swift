@@ -208,6 +208,14 @@ extension EventShard {
             indexSuccessor(order)
             endImpossibleExchanges(ofOrder: former, at: now)
         }
+        cancelOpenPayments(ofOrder: order, at: now)
+        didBook(ofHold: slot, order: order, event: event)
+        revisitIfEventCancelled(ofHold: slot)
+        appendToFeed(.orderConfirmed, ofOrder: order, at: now)
+    }
+
+    /// Ends the other payments of an order that has been paid.
+    mutating func cancelOpenPayments(ofOrder order: OrderIndex, at now: WallTime) {
         for payment in orders[order].payments where payments[payment].row.status == .pending {
             // A provider is asked to cancel the other payment. A seller who collects the money
             // themselves can't be asked, so their payment ends at once.
@@ -217,9 +225,6 @@ extension EventShard {
             }
             updatePayment(payment) { $0.status = .cancelling }
         }
-        didBook(ofHold: slot, order: order, event: event)
-        revisitIfEventCancelled(ofHold: slot)
-        appendToFeed(.orderConfirmed, ofOrder: order, at: now)
     }
 
     /// Called when a payment has failed. Unless another payment has paid for the order, a declined

@@ -157,6 +157,7 @@ extension EventShard {
         view.hasLostDispute = disputes.contains(.lost)
         view.buyer = row.user
         view.number = row.number
+        view.codeNumber = row.codeNumber
         // If the event's prices don't add up to the amount, the hold had a seller's prices that are
         // no longer stored. The view then has no hold number to look prices up with.
         let isPlainSale = row.confirmedAt != nil && view.terms == nil

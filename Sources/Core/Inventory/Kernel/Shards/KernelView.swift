@@ -16,6 +16,7 @@ protocol KernelView {
     var holds: HoldSlab { get }
     var holdTerms: HoldTermsTable { get }
     var orders: SparseTable<OrderIndex, OrderRecord> { get }
+    var ordersByForeignCode: [UInt32: [OrderIndex]] { get }
     func eventIndex(_ id: EventID) -> EventIndex?
     func annotations(ofHold number: UInt64) -> Annotations
     func isArchived(order index: OrderIndex) -> Bool

@@ -9,6 +9,12 @@ extension EventShard {
         ordersByID.insert(row.id.bits, at: index)
         if holdSlot == nil { archivedHolds.insert(row.hold.bits, at: index) }
         indexByHolder(order: index)
+        if holdSlot != nil, row.origin.isStated { indexByCode(order: index) }
+    }
+
+    mutating func indexByCode(order index: OrderIndex) {
+        guard orders[index].row.hasForeignCodes else { return }
+        ordersByForeignCode[orders[index].row.codeNumber, default: []].append(index)
     }
 
     mutating func insert(_ row: PaymentRow, keyHash: UInt128) {
@@ -52,6 +58,9 @@ extension EventShard {
             purchaseKeys.remove(purchaseKey(order, payments[payment].row), at: payment)
             _ = spentTokens.remove(payment)
             payments.remove(at: payment)
+        }
+        if let others = ordersByForeignCode[order.codeNumber]?.filter({ $0 != index }) {
+            ordersByForeignCode[order.codeNumber] = others.isEmpty ? nil : others
         }
         ordersByID.remove(order.id.bits, at: index)
         archivedHolds.remove(order.hold.bits, at: index)

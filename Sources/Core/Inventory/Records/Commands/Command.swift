@@ -45,6 +45,7 @@ package indirect enum ShardCommand: Hashable, Sendable {
     case cancelSeats(CancelSeats)
     case giveOrder(GiveOrder)
     case correctOrder(OrderCorrection)
+    case bookOrders(BookOrders)
     case moveStep(MoveStep)
     case erasePersonalData(ErasePersonalData)
     case observeRefund(ObserveRefund)

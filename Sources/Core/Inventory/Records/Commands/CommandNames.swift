@@ -46,6 +46,7 @@ extension ShardCommand {
         case .giveOrder(let command): command.user == nil ? "amend_order" : "give_order"
         case .correctOrder(let command):
             if case .reissue = command.action { "reissue_order" } else { "refund_order" }
+        case .bookOrders: "book_orders"
         case .moveStep(let step): step.action.name
         case .erasePersonalData: "erase_personal_data"
         case .feature(let command): command.traits.name

@@ -216,6 +216,7 @@ extension Command {
         case .createEvent, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
             .beginPayment, .bookPaid, .trackPayment, .observePayment, .observeDispute,
             .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .correctOrder, .moveStep,
+            .bookOrders,
             .erasePersonalData, .observeRefund:
             false
         }

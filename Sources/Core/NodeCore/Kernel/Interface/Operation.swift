@@ -76,6 +76,7 @@ package indirect enum WriteOperation: Sendable {
     case cancelOrder(OrderID, seats: [String]? = nil, refund: Int64? = nil, refundBits: UInt128)
     case giveOrder(GiveOrder)
     case correctOrder(OrderCorrection)
+    case bookOrders(NewOrders)
     case erasePersonalData(ErasePersonalData)
     case settlePayment(SettlePayment)
     case payOutRefund(

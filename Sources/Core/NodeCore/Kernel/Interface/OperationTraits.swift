@@ -64,6 +64,7 @@ extension WriteOperation {
         case .cancelOrder(let order, _, _, _): .init(.order(order), .backOffice)
         case .giveOrder(let change): .init(.order(change.order), .backOffice)
         case .correctOrder(let change): .init(.order(change.order), .backOffice)
+        case .bookOrders(let orders): .init(.event(orders.command.event), .backOffice)
         case .erasePersonalData(let erasure): .init(.personalData(erasure), .backOffice)
         case .settlePayment(let report): .init(.payment(report.payment), .payment)
         case .payOutRefund(let refund, _, _, _): .init(.refund(refund), .payment)
@@ -135,7 +136,8 @@ extension Command {
     func spaceNeed(in inventory: borrowing Inventory) -> SpaceNeed {
         switch self {
         case .system(.importVenuePart), .system(.publishVenue), .system(.feature(.drawingPart)),
-            .system(.feature(.keys(.issue))), .shard(_, .createEvent), .shard(_, .hold):
+            .system(.feature(.keys(.issue))), .shard(_, .createEvent), .shard(_, .hold),
+            .shard(_, .bookOrders):
             return .ample
         case .system(.amendVenue), .system(.feature(.setShop)), .system(.keepWebhook),
             .shard(_, .setBlocked),

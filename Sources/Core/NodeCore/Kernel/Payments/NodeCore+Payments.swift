@@ -38,7 +38,8 @@ extension NodeCore {
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
             handleUnnamedRefunds(of: shard, &effects)
         case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment),
-            .shard(let shard, .correctOrder), .shard(let shard, .observeDispute):
+            .shard(let shard, .correctOrder), .shard(let shard, .observeDispute),
+            .shard(let shard, .bookOrders):
             handleUnnamedRefunds(of: shard, &effects)
         // The log now has the provider's id for the payment, so the waiting buyer may be told how
         // to pay (`waitForBuyer`).

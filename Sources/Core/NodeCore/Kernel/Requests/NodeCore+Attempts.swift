@@ -283,7 +283,7 @@ extension WriteOperation {
     fileprivate var callKind: Operation.CallKind {
         switch self {
         case .by(_, let write), .remembered(_, let write): write.callKind
-        case .hold, .purchase, .createVenue, .createEvent, .correctOrder: .keyed
+        case .hold, .purchase, .createVenue, .createEvent, .correctOrder, .bookOrders: .keyed
         case .keys: .apiKey
         // A hold's change may have a key, but a proxy makes up a new one for each attempt.
         case .amendVenue, .setDrawing, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,

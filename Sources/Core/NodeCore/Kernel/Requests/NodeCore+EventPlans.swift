@@ -53,6 +53,6 @@ extension NodeCore {
 }
 
 /// False only if `body_bytes_max` was raised. The shard doesn't matter for measuring.
-private func fitsEntry(_ command: ShardCommand) -> Bool {
+func fitsEntry(_ command: ShardCommand) -> Bool {
     CommandBatch.encodedBytesMax(of: .shard(.system, command)) <= NodeCore.batchBytesMax
 }

@@ -64,6 +64,7 @@ extension NodeCore {
         case .correctOrder(let command):
             settlement(of: command.order)
                 ?? proposal(.correctOrder(command), of: command.order, .order)
+        case .bookOrders(let orders): plan(orders)
         case .erasePersonalData(let erasure):
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement): plan(settlement)
@@ -392,7 +393,7 @@ extension Outcome {
             .payment(_, .replayed), .refused(.paymentDeclined), .refused(.idempotencyKeyReused):
             true
         case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
-            .paidOut, .payout, .feature, .refused:
+            .orders, .paidOut, .payout, .feature, .refused:
             false
         }
     }

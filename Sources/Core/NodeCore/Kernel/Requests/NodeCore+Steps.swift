@@ -51,6 +51,10 @@ extension NodeCore {
     @inline(__always)
     mutating func conclude(_ request: RequestID, _ outcome: Outcome, _ effects: inout Effects) {
         guard case .order(let order, let replay) = outcome else {
+            if case .orders(let orders, let replay) = outcome {
+                let linked = orders.map { inventory.withLinks($0) }
+                return answer(request, .outcome(.orders(linked, replay)), &effects)
+            }
             return answer(request, .outcome(outcome), &effects)
         }
         // After an exchange between events, the old order's shard may still have to free its seats.
