@@ -61,6 +61,7 @@ package struct HistoryRecorder: Sendable {
                 order: order.order.text,
                 outcome(answer, returned) { if case .order = $0 { History.Done() } else { nil } })
         case .createEvent, .amendEvent, .setBlocked, .expireDue, .giveOrder, .correctOrder,
+            .bookOrders,
             .trackPayment,
             .observePayment, .observeDispute, .settlePayment, .cancelSeats, .observeRefund,
             .archiveEvent, .purgeEvent, .feature, .moveStep, .erasePersonalData:
@@ -118,7 +119,7 @@ package struct HistoryRecorder: Sendable {
             case .payment(let payment, _):
                 History.OrderAnswer(order: payment.order.text, status: .pending)
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .refused,
-                .paidOut, .payout, .feature:
+                .orders, .paidOut, .payout, .feature:
                 nil
             }
         }
@@ -168,7 +169,8 @@ package struct HistoryRecorder: Sendable {
         case .notFound(.hold), .notFound(.order): .said(.notFound)
         case .notFound, .eventArchived, .notOnSale, .saleClosed, .eventInvalid, .limitExceeded,
             .ttlOutOfRange, .unknownSeat, .layoutIncomplete, .pricesInvalid, .amountMismatch,
-            .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh, .refundDiffers,
+            .factsRefused, .tooFewSeats, .optionRefused, .feature, .fareInvalid, .refundTooHigh,
+            .refundDiffers,
             .orderReplaced, .amountChanged, .noProvider, .refundPaid, .seatsRefused:
             .other(code: "\(refusal)")
         }

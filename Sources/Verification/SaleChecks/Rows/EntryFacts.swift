@@ -43,6 +43,9 @@ struct EntryFacts {
     var withExpectedAmount: Set<PaymentID> = []
     /// Whether the entry has goodwill refunds, and all of them are recorded as paid.
     var hasOnlyPaidGoodwill: Bool?
+    /// The orders that commands state facts about, and the ids that their holds may have.
+    var statedOrders: Set<OrderID> = []
+    var statedHolds: Set<HoldID> = []
     var level = FeatureLevel.current
     var wishing = WishFacts()
     /// Nil if the venue isn't known.
@@ -50,7 +53,9 @@ struct EntryFacts {
 
     /// Whether the hold is an offer to a waiting buyer: it is new, although no command asked for
     /// it.
-    func isOffer(_ hold: HoldChange) -> Bool { hold.former == nil && !asked.contains(hold.row.id) }
+    func isOffer(_ hold: HoldChange) -> Bool {
+        hold.former == nil && !asked.contains(hold.row.id) && !statedHolds.contains(hold.row.id)
+    }
 
     /// Whether the hold replaces another, or is an organizer's exchange for at most as many seats
     /// during a pause.
@@ -107,6 +112,12 @@ extension EntryFacts {
                 if amendment.isBySeller { amendedBySellers.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
+            case .shard(_, .bookOrders(let command)):
+                for order in command.orders {
+                    statedOrders.formUnion([order.id, order.exchange?.order].compactMap(\.self))
+                    statedHolds.formUnion([order.hold, order.spareHold])
+                    exemptFromTurns.formUnion([order.hold, order.spareHold])
+                }
             case .shard(_, .cancelOrder(let command)):
                 if let amount = command.amount {
                     refundsAsked[command.order, default: []].append(amount)

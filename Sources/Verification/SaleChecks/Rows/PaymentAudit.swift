@@ -56,7 +56,7 @@ extension OrderRow {
     /// for. A cancellation asks for a fee by naming a refund below the seats' price.
     /// `ShardAudit.checkOrder` then checks that the buyer really gets that refund.
     func feeFlaws(after before: OrderRow?, _ facts: EntryFacts) -> [Violation] {
-        guard let before, fees > before.fees else { return [] }
+        guard let before, fees > before.fees, !facts.statedOrders.contains(id) else { return [] }
         // One entry may both book an order and cancel some of its seats.
         let worthBefore = before.confirmedAt == nil ? before.amount : before.worth
         // The buyer gets back the fall in the order's worth, less the new fees.

@@ -37,6 +37,8 @@ package struct ShardAudit {
     private var offerLengths: [UInt64: Milliseconds] = [:]
     /// The holds that have replaced others. `HallAudit` compares the two.
     private var replacements: Set<UInt64> = []
+    /// The holds of orders that were booked from facts, outside the sale's terms.
+    private var stated: Set<UInt64> = []
     private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
     private var feed = FeedAudit()
@@ -76,6 +78,7 @@ package struct ShardAudit {
         for row in changes.holds where facts.options[row.id]?.replaced != nil {
             replacements.insert(row.number)
         }
+        stated.formUnion(changes.holds.filter { facts.statedHolds.contains($0.id) }.map(\.number))
         for report in facts.observed
         where report.status == .succeeded && amountsTaken[report.payment] == nil {
             amountsTaken[report.payment] = report.amount
@@ -98,6 +101,7 @@ package struct ShardAudit {
         // A reissue (a new order for the same seats) isn't a sale, so it doesn't count as new.
         let new = rows.filter {
             holds[$0.number] == nil && terms.holds[$0.number]?.isReissue != true
+                && !stated.contains($0.number)
         }
         let holdChanges = rows.map { HoldChange(row: $0, former: holds[$0.number]) }
         for row in holdChanges.filter(facts.isOffer).map(\.row) {
@@ -133,6 +137,7 @@ package struct ShardAudit {
     private func hasPaymentReport(_ facts: EntryFacts, onHold number: UInt64, at clock: WallTime)
         -> Bool
     {
+        if let id = holds[number]?.id, facts.statedHolds.contains(id) { return true }
         guard let order = holds[number]?.orderNumber else { return false }
         return paymentsOfOrder[order, default: []].contains { number in
             guard let row = payments[number] else { return false }
@@ -165,8 +170,9 @@ package struct ShardAudit {
         let joinsPayLaterOrder =
             after.state == .paymentPending && before.holdNumber == 0
             && payLaterOrders.unlocked.contains(after.holdNumber)
+        let isStated = after.state == .booked && stated.contains(after.holdNumber)
         expect(
-            passesToNewOrder
+            passesToNewOrder || isStated
                 || before.state.mayBecome(
                     joinsPayLaterOrder ? .held : after.state, isAllotted: isAllotted),
             .oneClaimASeat, "\(change)")
@@ -283,9 +289,8 @@ package struct ShardAudit {
     private mutating func checkTerms(of row: HoldRow) {
         guard let event = events[row.eventNumber]?.content else { return }
         violations += prices.flaws(of: row, at: events[row.eventNumber], terms, orders)
-        if terms.holds[row.number]?.isReissue == true || replacements.contains(row.number) {
-            return
-        }
+        let isExempt = replacements.contains(row.number) || stated.contains(row.number)
+        if terms.holds[row.number]?.isReissue == true || isExempt { return }
         // The organizer may have changed the times since then.
         if let change = changedEvents[row.eventNumber], row.createdAt <= change.at { return }
         violations += row.deadlineFlaws(within: event.ttl, asOfferOf: offerLengths[row.number])

@@ -33,7 +33,7 @@ struct ExchangeAudit {
             facts.asked.contains($0.id) && !facts.amended.contains($0.id)
                 && terms[RowKey(shard: $0.id.shard, number: $0.number)] == nil
         }
-        var violations = deltas.flatMap { reorderedFunds(in: $0) }
+        var violations = deltas.flatMap { facts.statedOrders.isEmpty ? reorderedFunds(in: $0) : [] }
         for delta in deltas { record(delta) }
         violations += booked.compactMap(missingPledge)
         for hold in new {

@@ -27,6 +27,7 @@ struct WishFacts {
             case .createEvent, .amendEvent, .setBlocked, .feature, .hold, .amendHold, .releaseHold,
                 .beginPayment, .bookPaid, .trackPayment, .observePayment, .observeDispute,
                 .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .correctOrder, .moveStep,
+                .bookOrders,
                 .erasePersonalData, .observeRefund, .expireDue, .archiveEvent, .purgeEvent:
                 break
             }

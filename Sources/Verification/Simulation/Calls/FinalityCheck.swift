@@ -106,7 +106,8 @@ extension WriteOperation {
         case .hold, .purchase, .createVenue, .createEvent, .remembered, .erasePersonalData, .keys:
             false
         case .amendVenue, .setDrawing, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
-            .cancelOrder, .giveOrder, .correctOrder, .settlePayment, .payOutRefund, .webhook,
+            .cancelOrder, .giveOrder, .correctOrder, .bookOrders, .settlePayment, .payOutRefund,
+            .webhook,
             .reportPayout, .reportDispute, .setShop, .by:
             true
         }
@@ -116,6 +117,13 @@ extension WriteOperation {
 extension Command {
     /// The command without the parts that the leader chooses.
     fileprivate var comparable: Command {
+        // A season's dispute is spread over its payments, whichever of them the call has named.
+        if case .shard(_, .observeDispute(var report)) = self,
+            report.dispute.reference == SeasonShop.dispute
+        {
+            report.payment = .blank
+            return .shard(.system, .observeDispute(report))
+        }
         if case .shard(let shard, .cancelOrder(var cancellation)) = self {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
             return .shard(shard, .cancelOrder(cancellation))

@@ -70,6 +70,9 @@ extension WriteOperation {
                         allotment: allotment, includesTaken: includesTaken)))
         case .feature(let command): .shard(command.traits.event.shard, .feature(command))
         case .giveOrder(let command): .shard(command.order.shard, .giveOrder(command))
+        // The simulated admin's placeholders for seats are their real numbers.
+        case .bookOrders(let orders):
+            .shard(orders.command.event.shard, .bookOrders(orders.command))
         case .correctOrder(let command): .shard(command.order.shard, .correctOrder(command))
         case .amendEvent(let change, _): .shard(change.event.shard, .amendEvent(change))
         case .remembered(_, let operation), .by(_, let operation):

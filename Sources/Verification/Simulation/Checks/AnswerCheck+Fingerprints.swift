@@ -65,6 +65,10 @@ extension Outcome {
         case .released: return AnswerKind.released.fingerprint
         case .payment: return AnswerKind.payment.fingerprint
         case .order(let order, _): return order.fingerprint
+        case .orders(let orders, _):
+            var hash = AnswerKind.order.hash
+            for order in orders { hash.combine(order.fingerprint) }
+            return hash.value
         case .paidOut(let amount, _):
             var hash = AnswerKind.paidOut.hash
             hash.combine(UInt64(bitPattern: amount))
@@ -136,7 +140,8 @@ extension Refusal {
             return hash.value
         case .notOnSale, .saleClosed, .eventInvalid, .limitExceeded, .ttlOutOfRange,
             .layoutIncomplete, .pricesInvalid, .amountMismatch, .tooFewSeats, .optionRefused,
-            .fareInvalid, .refundTooHigh, .refundDiffers, .refundPaid, .orderReplaced,
+            .fareInvalid, .refundTooHigh, .refundDiffers, .refundPaid, .factsRefused,
+            .orderReplaced,
             .amountChanged, .noProvider, .seatsRefused, .feature:
             // Refusals are rare enough to hash as text.
             var hash = AnswerKind.refused.hash

@@ -87,9 +87,13 @@ extension Books {
         }
         // The feed reports only refunds of real payments. `payments` lacks those that just
         // represent money in another event's order.
-        expect(isInFeed == (payments[payment] != nil), .feedTells, "\(row) is told: \(isInFeed)")
+        // Nor does it call a refund due that was paid before it was stated.
+        let stated = statedPayouts.removeValue(forKey: row.id)
+        let wasDue = payments[payment] != nil && stated?.isNew != true
+        expect(isInFeed == wasDue, .feedTells, "\(row) is told: \(isInFeed)")
         refunds[row.id] = Refund(
             debt: debt, payment: payment, original: original ?? row.id, row: row)
+        refunds[row.id]?.payouts = stated.map { [$0.payout] } ?? []
         refundIDs[delta.shard, default: [:]][row.number] = row.id
         chain.refunds.append(row.id)
         chains[id] = chain

@@ -120,6 +120,8 @@ struct Books {
     /// user's erasure command. After that erasure, there is no address to inherit.
     private var holdsInheritingEmail: [HoldID: ErasePersonalData] = [:]
     var lateMoney = LateMoneyCheck()
+    /// The payouts that facts have stated for refunds of the current entry.
+    var statedPayouts: [RefundID: (payout: Payout, isNew: Bool)] = [:]
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
         if !holds { violations.append(Violation(rule, what())) }
@@ -147,6 +149,9 @@ struct Books {
         guard case .shard(let shard, let command) = logged.unattributed else {
             _ = inventory.apply(logged)
             return
+        }
+        if case .bookOrders(let orders) = command {
+            return apply(orders, as: logged, to: &inventory, in: entry)
         }
         let key: String? = if case .attributed(let owner, _, _) = logged { owner } else { nil }
         var order: OrderView?
@@ -331,7 +336,7 @@ struct Books {
             "\(id) is an exchange, and was reserved")
     }
 
-    private mutating func open(_ order: OrderView) {
+    mutating func open(_ order: OrderView) {
         defer { touch(order.id) }
         guard accounts[order.id] == nil else { return }
         let chain = order.terms?.formerOrder.flatMap { accounts[$0]?.chain } ?? order.id
@@ -344,7 +349,7 @@ struct Books {
 
     /// Records the order's new successful payments, and returns their sum. A payment by the
     /// provider `moved` is skipped, because it only represents money in another event's order.
-    private mutating func receivePayments(
+    mutating func receivePayments(
         of order: OrderView, cashier: String?, after first: PaymentView?, isPlain: Bool
     ) -> Int64 {
         let new = order.payments.filter {
@@ -375,7 +380,7 @@ struct Books {
 
     /// Updates what the order is worth.
     /// - Returns: by how much its worth has fallen.
-    private mutating func revalue(_ order: OrderView) -> Int64 {
+    mutating func revalue(_ order: OrderView) -> Int64 {
         let rebate = order.terms?.rebates.price(of: order.seats) ?? 0
         let worth = order.status == .confirmed ? order.amount - rebate : 0
         let before = accounts[order.id]?.worth ?? 0
@@ -386,7 +391,7 @@ struct Books {
 
     // MARK: money that goes back
 
-    private mutating func owe(_ amount: Int64, for order: OrderID, isSurplus: Bool = false) {
+    mutating func owe(_ amount: Int64, for order: OrderID, isSurplus: Bool = false) {
         guard let account = accounts[order], amount != 0 else { return }
         chains[account.chain]?.debts.append(
             Debt(

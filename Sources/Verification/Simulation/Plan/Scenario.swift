@@ -291,6 +291,7 @@ package struct ClientLoad: Hashable, Sendable {
     var sellsSeasons = false
     /// Whether a manager takes seats out, adds some, and changes categories.
     var changesHalls = false
+    var statesOrders = false
     /// Whether an organizer gives single seats and runs their own prices.
     var pricesSeats = false
     var setsMinimums = false

@@ -75,8 +75,9 @@ package struct SimulationRun {
         }
         participants = scenario.clientLoad.participants(seed: scenario.seed)
         let hasCashiers = scenario.clientLoad.hasCashiers
-        if hasCashiers { cluster.safety.sale.books = Books() }
-        if hasCashiers || Variant.bank.isChosen(by: scenario.seed) {
+        let keepsBooks = hasCashiers || scenario.clientLoad.statesOrders
+        if keepsBooks { cluster.safety.sale.books = Books() }
+        if keepsBooks || Variant.bank.isChosen(by: scenario.seed) {
             bank = Bank(
                 PRNG(seed: mix64(scenario.seed ^ 0xBA2C)),
                 disputesDebts: scenario.clientLoad.hasVariedCashiers)
