@@ -6,6 +6,15 @@ scripts=/etc/holdfast/template
 cd /var/lib/holdfast
 [ "$RESTORE_SOURCE" != upload.tar ] || until [ -e upload.tar ]; do sleep 1; done
 
+# The key is derived, so that a Job that is repeated gives the remaining nodes the same one.
+case $RESTORE_OPTIONS in
+    *--open*) ;;
+    *)
+        echo "hfk_$(sh $scripts/program-key.sh "repair $CLUSTER_ID" | head -c 52)" >repair-key
+        RESTORE_OPTIONS="$RESTORE_OPTIONS --repair repair-key"
+        ;;
+esac
+
 for node in $(seq "$FIRST_MEMBERS"); do
     # shellcheck disable=SC2086 # The options are several words.
     POD_NAME=holdfast-$node sh $scripts/prepare-node.sh $scripts/node.json "$node.json" \

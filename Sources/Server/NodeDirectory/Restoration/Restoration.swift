@@ -43,8 +43,8 @@ package struct Restoration: Sendable {
     /// The state as the source had it, without the changes above. Set only if `--before` or
     /// `--until` was given, so that the caller can replay and list the entries that were left out.
     package var stateBeforeLeftOutEntries: Inventory?
-    /// The error that ended a restore from a folder early, such as a gap in an interrupted copy.
-    package var flaw: BackupError?
+    /// Why the source ends early, such as a gap in an interrupted copy, or a damaged log.
+    package var flaw: String?
     /// How far the old log's clock was ahead of this machine's, if it was set back.
     package var clockLead: Milliseconds?
 }
@@ -60,10 +60,13 @@ extension DataDirectory {
     ///   no other key may sell.
     /// - Parameter point: where the restore stops. Nil if the source is a single backup file, which
     ///   can't show what happened after it.
+    /// - Parameter sales: is asked after `fill`, which may find damage.
+    /// - Parameter leftOut: passes the entries after an index to its argument.
     /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
     func restore(
-        _ sales: SalesAfterRestoration, _ repairKey: Digest256?, to point: RestorePoint?,
-        else mismatch: StartError,
+        _ sales: @autoclosure () -> SalesAfterRestoration, _ repairKey: Digest256?,
+        to point: RestorePoint?, else mismatch: StartError,
+        leftOut: (LogIndex, (Entry) throws -> Void) throws -> Void = { _, _ in },
         fill: (inout PosixDisk) throws(StartError) -> SnapshotManifest
     ) throws(StartError) -> Restoration {
         var disk = PosixDisk()
@@ -71,7 +74,18 @@ extension DataDirectory {
         let restoration: Restoration
         do throws(StartError) {
             let manifest = try fill(&disk)
-            guard let made = try createNode(with: manifest, sales, repairKey, at: point, &disk)
+            var removals: [Command] = []
+            if point != nil, point != .end {
+                // `LeftOut` reads the same entries, and says so if they break off.
+                try? leftOut(manifest.position.index) { entry in
+                    guard entry.kind == .commands else { return }
+                    removals += try CommandBatch(decoding: entry.data).commands.compactMap(
+                        \.removal)
+                }
+            }
+            guard
+                let made = try createNode(
+                    with: manifest, sales(), repairKey, at: point, repeating: removals, &disk)
             else { throw mismatch }
             restoration = made
         } catch {
@@ -195,8 +209,7 @@ extension DataDirectory {
     /// - Returns: nil if the state doesn't match the manifest's digest. No node is created then.
     private func createNode(
         with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, _ repairKey: Digest256?,
-        at point: RestorePoint?,
-        _ disk: inout PosixDisk
+        at point: RestorePoint?, repeating removals: [Command], _ disk: inout PosixDisk
     ) throws(StartError) -> Restoration? {
         var identity = newIdentity(.none)
         try failing(as: StartError.store) { () throws(StoreError) in
@@ -217,7 +230,7 @@ extension DataDirectory {
         let mayLackEntries = sales == .paused || point != .end
         if mayLackEntries || restoration.clockLead != nil || repairKey != nil {
             var hasRepairKey = true
-            let amended = try amendFiles(identity, digest) { inventory in
+            let amended = try amendFiles(identity, digest, repeating: removals) { inventory in
                 // Scheduled cancellations are cleared, because a lost entry may have called one
                 // off, and its refunds couldn't be undone.
                 if mayLackEntries {
@@ -285,13 +298,21 @@ extension DataDirectory {
     /// Changes the state without a log entry. Every member must end up with the same digest.
     /// - Returns: the new digest, or nil if the previous state didn't match `digest`.
     private func amendFiles(
-        _ identity: DirectoryIdentity, _ digest: UInt64, _ change: (inout Inventory) -> Void
+        _ identity: DirectoryIdentity, _ digest: UInt64, repeating removals: [Command],
+        _ change: (inout Inventory) -> Void
     ) throws(StartError) -> UInt64? {
         try failing(as: StartError.store) { () throws(StoreError) -> UInt64? in
             let files = try SeatStore(
                 directory: shardDirectory, identity: identity.store, mode: .existing)
             var inventory = try files.restoredInventory()
             guard inventory.digest == digest else { return nil }
+            let coldOrders = ColdOrderStore(directory: shardDirectory)
+            for removal in removals {
+                guard inventory.repeatRemoval(removal, asking: { try? coldOrders.answer($0) })
+                else {
+                    return nil
+                }
+            }
             change(&inventory)
             for shard in inventory.shards {
                 if let delta = inventory.takeDelta(of: shard, idle: .writePosition) {

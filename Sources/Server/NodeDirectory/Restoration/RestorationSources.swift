@@ -51,7 +51,10 @@ extension DataDirectory {
         let first = file.manifest
         try checkCompatibility(first.cluster, first.shardCount)
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
-        var restoration = try restore(sales, repairKey, to: replay.point, else: .backup(damage)) {
+        var restoration = try restore(
+            sales, repairKey, to: replay.point, else: .backup(damage),
+            leftOut: { try folder.forEachEntry(after: $0, $1) }
+        ) {
             (disk) throws(StartError) in
             try unpack(file, &disk)
             // The files carry the old node's identity, and open only for their owner. Give them a
@@ -70,7 +73,7 @@ extension DataDirectory {
             }
             return replayed.manifest(of: first.cluster)
         }
-        restoration.flaw = plan.flaw
+        restoration.flaw = plan.flaw.map { "\($0)" }
         return restoration
     }
 
@@ -90,17 +93,26 @@ extension DataDirectory {
         try checkCompatibility(source.node.cluster, source.shardCount)
         let layout = node.layout
         var caveat = ""
-        var restoration = try restore(sales, repairKey, to: replay.point, else: .distrusted) {
+        var flaw: String?
+        // A damaged log had later entries, so sales are paused even with `--open`.
+        var restoration = try restore(
+            flaw == nil ? sales : .paused, repairKey, to: replay.point, else: .distrusted,
+            leftOut: { try node.forEachEntry(after: $0, $1) }
+        ) {
             (disk) throws(StartError) in
-            let replayed = try copyState(from: layout, source, replay, &disk)
+            let (replayed, damage) = try copyState(from: layout, source, replay, &disk)
+            if !replay.hasStopped || replayed.reach.isDamaged { flaw = damage }
             let end = LogMoment(position: replayed.position, time: replayed.clock)
             do throws(BackupError) { try replay.point.require(end) } catch { throw .backup(error) }
             // Say how far the node's data reaches, unless an undamaged replay stopped at the
             // restore point.
-            if !replay.hasStopped || replayed.reach.isDamaged { caveat = "\n\(replayed.reach)" }
+            if !replay.hasStopped && flaw == nil || replayed.reach.isDamaged {
+                caveat = "\n\(replayed.reach)"
+            }
             return replayed.manifest(of: source.node.cluster)
         }
         restoration.summary += caveat
+        restoration.flaw = flaw
         return restoration
     }
 
@@ -141,10 +153,11 @@ extension DataDirectory {
     }
 
     /// Copies a stopped node's files and brings the copies to the end of its log.
+    /// - Returns: also why that log ends early, if it does.
     private func copyState(
         from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ replay: LogReplay,
         _ disk: inout PosixDisk
-    ) throws(StartError) -> ReplayedState {
+    ) throws(StartError) -> (ReplayedState, damage: String?) {
         try copyShards(from: stopped.shardDirectory, to: shardDirectory, &disk)
         let files = try failing(as: StartError.store) { () throws(StoreError) in
             let files = try SeatStore(
@@ -154,7 +167,12 @@ extension DataDirectory {
         }
         let applied = files.shards.map(\.appliedIndex).min() ?? .zero
         let found = try stopped.log(of: source.node, after: applied)
-        return try failing(as: StartError.store) { () throws(StoreError) -> ReplayedState in
+        var damage = found == nil ? "the node's log can't be read" : found?.damage.map { "\($0)" }
+        // A flipped bit in the last write looks like a write that a crash has cut short.
+        if let bytes = found?.tornBytes, bytes > 0 {
+            damage = "the last \(bytes) bytes of the node's log are damaged, or were cut short"
+        }
+        let state = try failing(as: StartError.store) { () throws(StoreError) -> ReplayedState in
             // Without a readable log, the result is what the shards' files have.
             guard var log = found else {
                 var none: [Entry] = []
@@ -165,6 +183,7 @@ extension DataDirectory {
             let end = log.last
             return try files.replayUnconfirmed(&log, upTo: end, of: source.node.node, replay)
         }
+        return (state, damage ?? (state.reach.isDamaged ? "the node's log ends too early" : nil))
     }
 }
 

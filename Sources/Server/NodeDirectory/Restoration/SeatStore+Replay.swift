@@ -150,6 +150,10 @@ package struct LogReach: Hashable, Sendable {
 
 extension LogReach: CustomStringConvertible {
     package var description: String {
+        guard !isDamaged else {
+            return "The log can't be read after entry \(complete.rawValue), so some data up to "
+                + "entry \(committed.rawValue) is MISSING, and all later data."
+        }
         var text = "This is all data from the node's files and log, up to entry \(last.rawValue)."
         if !isCompleteLog {
             text +=
@@ -159,11 +163,6 @@ extension LogReach: CustomStringConvertible {
                     " Entries \(committed.next.rawValue) to \(last.rawValue) may never have been "
                     + "committed. If so, there are extra holds or orders, but none are missing."
             }
-        }
-        if isDamaged {
-            text +=
-                " The log can't be read after entry \(complete.rawValue), so some data up to "
-                + "entry \(committed.rawValue) is MISSING."
         }
         return text
     }

@@ -45,9 +45,13 @@ final class LeftOut {
         // cluster's, so that `holdfast order compare` knows which cluster made these changes.
         inventory.adoptHistoryOfMembers()
         group = configuration.group
-        path = "\(configuration.dataDirectory)/left-out.json"
+        path = Self.path(in: configuration)
         if FileSystem.exists(path) { try disk.remove(path) }
         file = try disk.open(path, mode: .create)
+    }
+
+    static func path(in configuration: NodeConfiguration) -> String {
+        "\(configuration.dataDirectory)/left-out.json"
     }
 
     /// Prints the list. An entry may trap (crash on a failed check), which is often why it was left
@@ -94,16 +98,11 @@ final class LeftOut {
             switch command.leftOutReport {
             case .erasure(let erasure): erasures[erasure] = inventory.clock
             case .holderErasure(let order):
-                printLine(
-                    ["name erased", order.text, #"ERASE IT AGAIN: PATCH it with "holder": null"#],
-                    entry)
+                printLine(["name erased", order.text, "it stays erased"], entry)
             case .advice(let line): advice.insert(line.lineForTerminal)
             case .revocation(let revocation):
                 guard let key = keys[revocation.key]?.content else { continue }
-                printLine(
-                    ["key revoked", key.name, "REVOKE IT AGAIN: DELETE /keys/\(key.id.text)"], entry
-                )
-                try write(.keyRevoked, at: inventory.clock) { $0.field("key_id", key.id.text) }
+                printLine(["key revoked", key.name, "it stays revoked"], entry)
             case .feed, .count: break
             }
         }
@@ -163,10 +162,8 @@ final class LeftOut {
     ///   digest.
     private func finish(_ users: [UInt128: String], _ caveat: String?) {
         let erased = erasures.keys.map { erasure in
-            let user = users[erasure.user].map(percentEncoded) ?? "{a user without orders}"
-            let owner = erasure.organization.map { ", with a key of \($0.lineForTerminal)" } ?? ""
-            return
-                "personal data erased  ERASE IT AGAIN: DELETE /users/\(user)/personal-data\(owner)"
+            let user = users[erasure.user]?.lineForTerminal ?? "a user without orders"
+            return "personal data erased  \(user)  it stays erased"
         }
         let counts = commandCounts.sorted { $0.key < $1.key }.map { "\($1) \($0)" }
         let lines =
@@ -176,7 +173,7 @@ final class LeftOut {
             commandCounts.isEmpty
                 ? "The source ends there. Any later sale is missing, and can't be listed.\n"
                 : lines.map { "  \($0)\n" }.joined()
-                    + "To settle these, run `holdfast order compare` with --changes \(path)\n"
+                    + "To settle these, give `holdfast order compare` the file \(path)\n"
         )
         // An empty list would tell `order compare` that nothing is lost.
         if commandCounts.isEmpty { try? disk.remove(path) }

@@ -56,7 +56,7 @@ extension ShardCommand {
         case .createEvent, .amendEvent, .setBlocked, .giveOrder, .feature(.allotments),
             .feature(.resend), .feature(.waitingRoom(.set)), .amendHold, .beginPayment, .bookPaid,
             .observePayment, .observeDispute, .settlePayment, .cancelOrder, .cancelSeats,
-            .correctOrder, .moveStep, .observeRefund, .expireDue:
+            .correctOrder, .bookOrders, .moveStep, .observeRefund, .expireDue:
             .feed
         case .erasePersonalData(let erasure): .erasure(erasure)
         case .feature(.door):

@@ -1,6 +1,7 @@
 import API
 package import CommandSupport
 import Inventory
+import NodeCore
 import NodeDirectory
 import Primitives
 import Raft
@@ -24,14 +25,14 @@ package enum RestoreCommand {
         STOP THE OLD CLUSTER'S NODES FOR GOOD BEFORE YOU START THE NEW ONES. Otherwise both clusters
         sell the same seats.
 
-        Seats that were sold after the restored moment are free again. So every event that was on
-        sale starts paused. Find out who has paid (`holdfast order compare`), then resume each event
-        (`holdfast event resume`).
+        Seats that were sold after the restored moment are free again. So the new cluster is locked
+        and its sales are paused, until `holdfast order compare --apply` has restored those sales.
+        That needs the repair's key. Several members must get the same one, with --repair.
 
         --until and --before list what they leave out, and write its changes to left-out.json in the
-        `data_dir`, for `holdfast order compare --changes`. A node's directory goes back only as far
-        as its SQLite files, which are a few seconds behind its log. A folder that was copied in
-        part is restored as far as it is complete, and its events always start paused.
+        `data_dir`. Keys that were revoked later stay revoked, and erased users stay erased. A
+        node's directory goes back only as far as its SQLite files, which are a few seconds behind
+        its log. A damaged source is restored up to the damage, and its events always start paused.
 
         A scheduled cancellation may have been taken back later. So `cancel_at` is cleared, unless
         you restore a folder or directory to its end, with --open.
@@ -53,13 +54,12 @@ package enum RestoreCommand {
                     "if a folder has files from before and after a restore, use these"),
                 .option(
                     "--open",
-                    "don't pause events. Use this if nothing was sold later, or only to look at",
-                    "the data"),
+                    "sell at once, without a lock. Use this if nothing was sold later, or only to",
+                    "look at the data"),
                 .option(
                     "--repair FILE",
-                    "keep shops and tills out until `holdfast order compare --apply` has finished",
-                    "with the key in FILE. All members need the same FILE. If it is missing, the",
-                    "command creates it"),
+                    "the repair's key, which is created if it is missing. For a single node, it is",
+                    "repair-key beside CONFIG by default"),
             ],
             examples: [
                 "holdfast restore backup --config node.json --repair repair-key",
@@ -76,7 +76,7 @@ package enum RestoreCommand {
         let replay = replay(to: try point(arguments))
         let configuration = try arguments.configuration
         let directory = DataDirectory(of: configuration)
-        let repairFile = arguments.value("--repair")
+        let repairFile = try repairFile(arguments, configuration)
         let repairKey = try repairFile.map(repairKey(in:))
         var sales: SalesAfterRestoration = arguments.has("--open") ? .unchanged : .paused
         if let copy = try NewestCopy(in: path, of: arguments.value("--cluster"), to: replay.point) {
@@ -87,7 +87,7 @@ package enum RestoreCommand {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
             var restoration = try directory.restore(
                 from: folder, sales: sales, repairKey: repairKey, replay)
-            report(restoration, configuration, repairFile)
+            report(restoration, configuration, repairFile, to: replay.point)
             guard let state = restoration.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
                 try folder.forEachEntry(after: restoration.index, $0)
@@ -96,7 +96,7 @@ package enum RestoreCommand {
             let node = try StoppedNode(directory: path)
             var restoration = try directory.restore(
                 from: node, sales: sales, repairKey: repairKey, replay)
-            report(restoration, configuration, repairFile)
+            report(restoration, configuration, repairFile, to: replay.point)
             guard let state = restoration.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
                 try node.forEachEntry(after: restoration.index, $0)
@@ -108,9 +108,27 @@ package enum RestoreCommand {
             }
             report(
                 try directory.restore(from: file, sales: sales, repairKey: repairKey),
-                configuration, repairFile
-            )
+                configuration, repairFile, to: .end)
         }
+    }
+
+    /// Nil if the new cluster gets no lock.
+    private static func repairFile(_ arguments: ParsedArguments, _ configuration: NodeConfiguration)
+        throws -> String?
+    {
+        let named = arguments.value("--repair")
+        guard !arguments.has("--open") else { return named }
+        guard configuration.core.featureLevel >= .v16 else {
+            throw CommandError(
+                "remove feature_level_max from CONFIG, because the repair needs level 16. If "
+                    + "nothing was sold after the backup, add --open instead")
+        }
+        guard named != nil || configuration.members.count == 1 else {
+            throw CommandError.misused(
+                "add --repair FILE. The first member creates FILE, and the others need a copy. If "
+                    + "nothing was sold after the backup, add --open instead")
+        }
+        return named ?? arguments.value("--config")?.replacing(/[^\/]+$/, with: "repair-key")
     }
 
     /// Returns the digest of the key in this file, after creating the file if it is missing.
@@ -123,7 +141,7 @@ package enum RestoreCommand {
             try SiteFolder.write(
                 Array("\(key)\n".utf8), to: path.contains("/") ? path : "./\(path)")
             writeToStandardOutput(
-                "created \(path). Copy it to the other members before you restore them\n")
+                "created \(path), the repair's key. Any other members need a copy\n")
         }
         let key = try readFile(path).filter { $0 > UInt8(ascii: " ") }
         guard KnownKeys.mayHaveIssued(key[...]) else {
@@ -166,7 +184,8 @@ package enum RestoreCommand {
     /// Prints what was restored, and what to do next.
     /// - Parameter restoration: nil if the node already existed.
     private static func report(
-        _ restoration: Restoration?, _ configuration: NodeConfiguration, _ repairFile: String?
+        _ restoration: Restoration?, _ configuration: NodeConfiguration, _ repairFile: String?,
+        to point: RestorePoint
     ) {
         let nodeDescription = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
         guard let restoration else {
@@ -174,13 +193,15 @@ package enum RestoreCommand {
                 "\(nodeDescription) was already restored from this backup\n")
         }
         if let flaw = restoration.flaw {
-            let end = restoration.time.text
             writeToStandardError(
-                "holdfast restore: WARNING: everything after \(end) is MISSING, because "
-                    + "\(flaw)\n")
+                "holdfast restore: WARNING: the source is damaged: \(flaw). Any sale, cancellation "
+                    + "or refund after \(restoration.time.text) is MISSING\n")
         }
         let url = configuration.httpURL
-        let nextSteps = repairFile.map { repairAdvice(keyFile: $0, at: url) }
+        let nextSteps = repairFile.map {
+            let leftOut = point == .end ? nil : LeftOut.path(in: configuration)
+            return repairAdvice(keyFile: $0, leftOut: leftOut, at: url)
+        }
         writeToStandardOutput(
             "restored \(nodeDescription): \(restoration.summary)\n"
                 + "Make sure that the old cluster has stopped selling.\n"
@@ -197,10 +218,14 @@ package enum RestoreCommand {
             + "cluster begins at this machine's time.\n"
     }
 
-    private static func repairAdvice(keyFile: String, at url: String) -> String {
-        "Shops and tills are locked out. Start the nodes, then run this with the shop's changes. "
-            + "If you are undoing a mistake, add --honour, or it is repeated:\n"
-            + "  holdfast order compare --changes FILE --apply --url \(url) --key-file \(keyFile)\n"
+    /// - Parameter leftOut: the file with the changes that the restore has left out on purpose.
+    private static func repairAdvice(keyFile: String, leftOut: String?, at url: String) -> String {
+        // Without `--honour`, the repair would repeat the mistake.
+        let changes = leftOut.map { ["--honour", "--changes", $0] } ?? ["--changes", "FILE"]
+        let line = shellLine(changes + ["--apply", "--url", url, "--key-file", keyFile])
+        return "Shops and tills are locked out. Start the nodes, then run this with the shop's "
+            + "stored webhooks as --changes, and with the provider's export:\n"
+            + "  holdfast order compare \(line)\n"
     }
 
     /// The commands that reopen the sale, for the operator to keep and paste.

@@ -48,14 +48,8 @@ extension ClusterTests {
                 let made = try Program.run(
                     ["restore", file, "--config", files.config(of: node)] + options)
                 #expect(made.exitCode == 0, "\(made.errors)")
-                let printed = made.output.split(separator: "\n").filter {
-                    $0.hasPrefix("  holdfast event resume evt_")
-                }
-                let url = "http://127.0.0.1:\(files.httpPort(of: node))"
-                #expect(printed.isEmpty != options.isEmpty)
                 #expect(
-                    printed.allSatisfy { $0.contains(" --url \(url) --key-file admin-key ") },
-                    "\(made.output)")
+                    made.output.contains("holdfast order compare") != options.contains("--open"))
             }
             return try TestCluster(files, .late)
         }
@@ -128,8 +122,11 @@ extension ClusterTests {
                 let file = old.files.folder.file("backup.tar")
                 #expect(try backUp(old, 1, to: file).exitCode == 0)
                 try old.kill([1])
-                let new = try restored(from: file, payingAt: old.files.providerPort, [])
+                let new = try restored(
+                    from: file, payingAt: old.files.providerPort,
+                    ["--repair", old.files.folder.file("repair-key")])
                 try new.startAll()
+                try new.endRepairLock()
                 let rest = Sale(sale, in: new)
                 func answer(_ key: String) throws -> Answer {
                     try new.persist(rest.hold(["S-A-2"], key: key))
@@ -259,6 +256,15 @@ extension ClusterTests {
                 try node.startAll()
                 #expect(try Sale(sale, in: node).taken(at: 1) == [])
             }
+        }
+    }
+}
+
+extension TestCluster {
+    /// Revokes the key of the repair after a restore. The sales stay paused.
+    func endRepairLock() throws {
+        for key in try persist(.get("/keys").asAdmin).elements where key["repair"] != nil {
+            try persist(.delete("/keys/\(key["key_id"]?.text ?? "")").asAdmin).expect(204)
         }
     }
 }

@@ -45,11 +45,13 @@ extension ClusterTests {
                 for node in files.size.nodes {
                     let source = old.files.dataFolder(of: 1)
                     let made = try Program.run(
-                        ["restore", source, "--config", files.config(of: node)] + options)
+                        ["restore", source, "--config", files.config(of: node)] + options
+                            + ["--repair", files.folder.file("repair-key")])
                     #expect(made.output.contains("s ahead of this machine's"), "\(made.errors)")
                 }
                 let new = try TestCluster(files, .byOrder)
                 try new.startAll()
+                try new.endRepairLock()
                 for sale in options.isEmpty ? [later, open] : [] {
                     var resume = Call.post("/events/\(sale.event)", #"{"status":"on_sale"}"#)
                         .asAdmin

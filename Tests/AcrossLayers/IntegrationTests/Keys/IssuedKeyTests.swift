@@ -88,7 +88,9 @@ extension ClusterTests {
                 #expect(Data(backup).range(of: Data(tenant.admin.text.utf8)) == nil)
                 try Data(backup).write(to: URL(filePath: file))
                 let files = try ClusterFiles(.one, settings: [:], ports: freePorts(3))
-                let made = try Program.run(["restore", file, "--config", files.config(of: 1)])
+                let made = try Program.run([
+                    "restore", file, "--config", files.config(of: 1), "--open",
+                ])
                 #expect(made.exitCode == 0, "\(made.errors)")
                 let restored = try TestCluster(files, .byOrder)
                 try restored.startAll()

@@ -78,12 +78,4 @@ while [ "${RESTORE:-}" = job ] && ! grep -qs "$CLUSTER_ID" "$data/node/identity"
     socat TCP-LISTEN:9102,reuseaddr "EXEC:sh $(dirname "$0")/receive-data.sh,nofork" || sleep 1
 done
 
-# The cluster begins with a backup: somebody brings it.
-if [ "${RESTORE:-}" = yes ] && [ ! -e "$data/node/identity" ]; then
-    echo "waiting for $data/backup.tar"
-    until [ -e "$data/backup.tar" ]; do sleep 1; done
-    # One that arrived damaged makes room for another.
-    holdfast restore "$data/backup.tar" --config "$config" || { rm "$data/backup.tar"; exit 1; }
-    rm "$data/backup.tar"
-fi
 exec holdfast init --join --config "$config"

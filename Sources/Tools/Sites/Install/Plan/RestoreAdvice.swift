@@ -14,7 +14,7 @@ struct RestoreAdvice {
     static func summary(_ result: [String], as heading: String) -> [String] {
         let steps = [
             "Make sure that the old", "To settle these", "Shops and tills are locked out",
-            "  holdfast order compare",
+            "  holdfast order compare", "created ",
         ]
         return result.filter { !steps.contains(where: $0.hasPrefix) }
             .map { $0.replacing(/^restored node [^:]*:/, with: heading) }
@@ -62,16 +62,13 @@ struct RestoreAdvice {
     func repair(changes: [String]) -> [String] {
         guard let restore = request.restore, !restore.isOpen else { return [] }
         let honours = restore.choices.contains("--until") || restore.choices.contains("--before")
-        let secret = "node-\(first.id)/holdfast/webhook-secret"
-        let options =
-            changes.map { " --changes \($0)" }.joined()
-            + (folder[secret] == nil ? "" : " --secret-file \(folder.name)/\(secret)")
+        let options = changes.map { " --changes \($0)" }.joined() + " --seller seller"
         func access(_ key: String) -> String {
             "--url \(first.url) --key-file \(folder.name)/\(key)"
         }
         let honour = """
-               --honour repeats only the lost orders and the money that has moved, and lists the \
-            rest. Skip the lines that are your mistake, and end with --unlock.
+               --honour restores only the lost orders and the payouts, and lists the other \
+               changes. Skip the lines that are your mistake, and end with --unlock.
             """
         let notice =
             folder[SiteFiles.webhookSettings] == nil
