@@ -7,7 +7,7 @@ import SystemIO
 
 /// Writes the folder of `holdfast backup --follow`: snapshots, and the Raft log in numbered files.
 /// It also removes what is too old. The log grows in an open file, which gets its final name within
-/// a minute.
+/// ten seconds, so that the copy off site can have it.
 ///
 /// A log can only be restored on top of a snapshot. So until that snapshot has arrived, the log's
 /// files are *drafts*, which readers ignore and the next startup removes.
@@ -17,7 +17,7 @@ struct FolderWriter: ~Copyable {
         let first: LogIndex
         let path: String
         var bytes = LogFile.headBytes
-        let closesAt = SystemClock.monotonicNow() + .seconds(50)
+        let closesAt = SystemClock.monotonicNow() + .seconds(10)
     }
 
     let path: String

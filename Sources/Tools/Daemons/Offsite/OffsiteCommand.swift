@@ -41,7 +41,7 @@ package enum OffsiteCommand {
                     "--keep-days DAYS",
                     "the age at which files in `removed` are deleted, 30 by default"),
                 .operatorKey,
-                .option("--every SECONDS", "the pause between two runs, 60 by default"),
+                .option("--every SECONDS", "the pause between two runs, 10 by default"),
                 .option(
                     "--once", "do one run without telling the nodes, and exit with 1 if it fails"),
                 .option("--rate BYTES", "has no effect here. To limit uploads, set RCLONE_BWLIMIT")
@@ -60,7 +60,7 @@ package enum OffsiteCommand {
             }
             let state = try arguments.required("--state")
             let days = try BackupCommand.keepDays(in: arguments)
-            let seconds: Int64 = try arguments.integer("--every", in: 1...300) ?? 60
+            let seconds: Int64 = try arguments.integer("--every", in: 1...300) ?? 10
             let machine = try BackupCommand.machine(in: arguments)
             try lock(state)
             let copier = try OffsiteCopier(
