@@ -1,5 +1,6 @@
 """The shop's money, with Stripe Checkout. Documentation/Guides/OwnShop.md explains each step."""
 
+import json
 from contextlib import suppress
 from typing import Literal
 from uuid import NAMESPACE_URL, uuid5
@@ -36,7 +37,7 @@ def describe(orders: list[Order]) -> dict[str, str]:
         return {payment_of(order): str(order["amount"]) for order in orders}
     [order] = orders
     metadata = {"payment_id": payment_of(order)}
-    seats = " ".join(order["seat_ids"])
+    seats = json.dumps(order["seat_ids"], ensure_ascii=False)
     # Stripe takes 500 characters for a value. An exchange isn't a plain purchase of its seats.
     if len(seats) <= 500 and not order.get("exchange"):
         metadata |= {"event_id": order["event_id"], "seat_ids": seats, "user_id": order["user_id"]}
@@ -117,7 +118,7 @@ def report_money(cashier: Client, intent: stripe.PaymentIntent) -> str:
             cashier.report_payment(payment_id, "succeeded", intent.id, method="stripe",
                                    expected_amount=intent.amount_received, refund_if_unused=True)
         except Problem as problem:
-            # After a restore, the repair gives a lost payment a new id.
+            # After a restore, staff may have sold the seats again by hand, for this charge.
             if problem.status != 404 or not (found := basket.orders_of(cashier, intent.id)):
                 raise
             return min(found)

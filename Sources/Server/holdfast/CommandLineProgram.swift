@@ -36,7 +36,7 @@ enum CommandLineProgram {
     private static var groups: [CommandTree.Group] {
         let shop = [
             DevCommand.command, VenueCommand.command(drawingError: PlanFile.drawingError),
-            EventCommand.command, OrderCommand.command,
+            EventCommand.command, OrderCommand.command(readVenue: Layout.init(venue:)),
         ]
         let cluster = [
             NewClusterCommand.command, ServeCommand.command, ClusterCommand.command,

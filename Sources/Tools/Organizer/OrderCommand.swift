@@ -1,15 +1,17 @@
 package import CommandSupport
 import HTTPProtocol
-import Inventory
+package import Inventory
 import SystemIO
 
 /// `holdfast order …`: manages orders.
 package enum OrderCommand {
-    package static var command: Subcommand {
+    /// - Parameter readVenue: reads the answer of `GET /venues/{id}` by the nodes' rules.
+    package static func command(readVenue: @escaping @Sendable ([UInt8]) -> Layout?) -> Subcommand {
         Subcommand(
             "order", "list, cancel and correct orders; find lost orders after a restore",
             verbs: verbs + OrderRepairs.verbs + [
-                OrderPayout.verb, OrderImport.verb, OrderUnimport.verb, OrderComparison.verb,
+                OrderPayout.verb, OrderImport.verb, OrderUnimport.verb,
+                OrderComparison.verb(readVenue: readVenue),
             ])
     }
 
@@ -129,7 +131,7 @@ package enum OrderCommand {
         if arguments.form == .text { writeToStandardOutput("erased\n") }
     }
 
-    static func erase(_ user: String, _ client: OrganizerClient, in numbers: [Int]) throws {
+    private static func erase(_ user: String, _ client: OrganizerClient, in numbers: [Int]) throws {
         let groups = client.groups
         var failures: [String] = []
         for group in numbers {

@@ -5,10 +5,9 @@ import Primitives
 import SystemIO
 
 /// `holdfast order change`, `paid`, `release` and `dispute`. After a restore, an operator uses them
-/// to repeat what a till or a payment provider had reported. `holdfast order compare` prints these
-/// commands as advice.
+/// to repeat what a till or a payment provider had reported.
 enum OrderRepairs {
-    static let secretFile = Parameter.option(
+    private static let secretFile = Parameter.option(
         "--secret-file FILE", "the nodes' `webhook_secret_file`, for their provider's disputes")
 
     static var verbs: [Subcommand] {
@@ -147,7 +146,7 @@ enum OrderRepairs {
 
     /// Reports a dispute. Unless a seller took the payment, the nodes accept that only from their
     /// payment program, so the report is a webhook that is signed with that program's secret.
-    static func report(
+    private static func report(
         _ known: Dispute, of payment: String, of order: OrderState, secretFile: String?,
         _ client: OrganizerClient
     ) throws {

@@ -6,9 +6,10 @@ extension OrganizerClient {
     /// one write to the nodes' logs. After a failure, no further job is begun.
     /// - Returns: the results, in the order of the jobs.
     func inParallel<Job: Sendable, Value: Sendable>(
-        _ jobs: [Job], _ work: @escaping @Sendable (Job, OrganizerClient) throws -> Value
+        _ jobs: [Job], threadsMax: Int = .max,
+        _ work: @escaping @Sendable (Job, OrganizerClient) throws -> Value
     ) throws -> [Value] {
-        let threadCount = min(threadsMax, jobs.count)
+        let threadCount = min(threadsMax, self.threadsMax, jobs.count)
         guard threadCount > 1 else { return try jobs.map { try work($0, self) } }
         let queue = JobQueue<Value>(count: jobs.count)
         let run: @Sendable () -> Void = { [makeCopy] in

@@ -180,13 +180,14 @@ def test_lost_site_is_restored_from_a_file_with_mail_and_webhooks(shop):
     shop.environment["RECEIVER_URL"] = "http://outside.holdfast-outside/"
     shop.run("kubectl delete namespace holdfast\n" + CREATE[CREATE.index("kubectl") :])
     shop.run(TLS + STRIPE + lines("holdfast-mail") + "kubectl apply -k $OVERLAY")
-    advice = shop.run("BACKUP_FILE=$(ls backup-*.tar | tail -1)\n" + lines("--file"))
+    shop.run("BACKUP_FILE=$(ls backup-*.tar | tail -1)\n" + lines("--file"))
     shop.settle()
     eventually(lambda: has(shop, shop.order))
     export = "id,Amount,Amount Refunded,Currency,holdfast_attempt (metadata)\n"
     (shop.folder / "payments.csv").write_text(f"{export}ch_1,9.00,0,eur,pay_{'0' * 29}\n")
-    assert "1 lines need your attention" in shop.run(lines("order compare"))
-    shop.run("\n".join(line for line in advice.splitlines() if "operate event" in line))
+    repair = lines("order compare").strip()
+    assert "stay locked out" in shop.run(repair, status=3)
+    assert "is on sale again" in shop.run(f"{repair} --unlock", status=3)
     order = shop.outside("buy", shop.order["event_id"])
     received = ("To: ada@example.org", "cluster.restored", f'"order_id":"{order["order_id"]}"')
     eventually(lambda: all(one in shop.run(f"{OUTSIDE} logs outside") for one in received))

@@ -137,7 +137,6 @@ def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outa
     (tmp_path / "template").write_text(drill.replace("8190", str(http)).replace("9190", str(raft)))
     columns = "id,Amount,Amount Refunded,Currency,holdfast_attempt (metadata)\n"
     (tmp_path / "payments.csv").write_text(columns)
-    (tmp_path / "webhook-secret").write_text((shop.folder / "webhook-secret").read_text())
     (tmp_path / "admin-key").write_text(shop.key)
     script = "\n".join([
         f'PATH={PROGRAMS}:$PATH USER=$(id -un); sudo() {{ "$@"; }}; trap "kill %1" EXIT',
@@ -148,10 +147,10 @@ def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outa
         recipe("Restore.md", "Save what a cluster has sold").split("\n", 1)[1],
     ]).replace(":8190", f":{http}")
     run("bash", "-c", script, cwd=tmp_path)
-    compare = recipe("Restore.md", r"Who has paid since the backup\?")
+    compare = recipe("Restore.md", "The repair")
     command = compare.replace("http://NODE:8101", outage.others[0]).replace("repair-", "admin-")
     report = run("bash", "-c", f"PATH={PROGRAMS}:$PATH\n{command}", cwd=tmp_path)
-    assert re.search(rf"{outage.order} +/#order/", report), report
+    assert re.search(rf"lost +{outage.order} ", report), report
 
 
 @pytest.mark.slow

@@ -28,15 +28,15 @@ from site_restores import (
     call,
     last_index,
 )
-from three_machines import INSTALL, WRITE, Network
+from three_machines import FOLLOW_FROM_AFAR, INSTALL, WRITE, Network
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 LOST_ORDERS = int(os.environ.get("HOLDFAST_LOST_ORDERS", "2000"))
 # No test can wait for a month, so the old show's time is up as soon as it ends.
 ARCHIVE_AT_ONCE = """sed -i '0,/^{/s//{"archive_after_days": 0,/' tickets/*/holdfast/node.json"""
-# Long enough for the copies off site, which lag by up to two minutes.
-OLD_SHOW_LASTS = timedelta(seconds=200)
+# Long enough for the copies off site.
+OLD_SHOW_LASTS = timedelta(seconds=75)
 
 
 def connect(machine: Machine, *numbers: int) -> Client:
@@ -64,12 +64,27 @@ def await_copies(machine: Machine, bucket: Path) -> None:
     index = call(machine, 1, "/cluster/status")["commit_index"]
 
     def has_copy() -> bool:
-        time.sleep(3)
+        time.sleep(1)
         return any(last_index(machine, copy) >= index for copy in bucket.glob("machines/*/now"))
 
-    with contextlib.suppress(AssertionError):
-        wait_until(has_copy)
+    start = time.monotonic()
     wait_until(has_copy, "a copy off site")
+    print(f"The copy off site was {time.monotonic() - start:.0f} s behind")
+
+
+def follow_from_afar(network: Network) -> None:
+    """The backup in another region has a sale as soon as `verify` can look."""
+    first, far = network.machines[1], network.switch_on(4)
+    first.run(FOLLOW_FROM_AFAR)
+    index = call(first, 1, "/cluster/status")["commit_index"]
+
+    def last_entry() -> int:
+        report = far.attempt("holdfast verify --json /var/lib/holdfast-backup").stdout
+        return max(map(int, re.findall(r'"last_index":(\d+)', report)), default=0)
+
+    wait_until(lambda: last_entry() >= index, "the backup in another region")
+    far.run("systemctl disable --now holdfast-backup; rm -r /var/lib/holdfast-backup")
+    network.cut_power(4)
 
 
 def sell_and_lose_the_site(
@@ -125,11 +140,7 @@ def follow_the_runbook(network: Network, shop: LaggingShop, waiting: list[str]) 
         shop.pay(page)
 
     restored, repair = time.monotonic(), REPAIR.replace("NODE", "10.0.0.4")
-    done = new.attempt(repair)
-    print(done.stdout[:3000])
-    count = done.stdout.count("a seller had begun this payment")
-    assert (done.returncode, count) == (3, int(re.findall(r"(\d+) lines need", done.stdout)[0]))
-    assert "its key is revoked" in new.run(f"{repair} --unlock")
+    assert "the repair's key is revoked" in new.run(repair)
     shop.lags = False
     shop.start()
     end = time.monotonic()
@@ -154,7 +165,9 @@ def test_every_buyer_keeps_their_seats_if_the_site_is_lost_while_webhooks_lag(
             first.run(f"{WRITE}{ARCHIVE_AT_ONCE}\n{INSTALL}")
         network.enter_context(inside(network))
         shop = network.enter_context(LaggingShop(network, tmp_path / "shop"))
+        follow_from_afar(network)
         shows, waiting = sell_and_lose_the_site(network, shop, bucket)
+        old_codes = shop.announced_codes(shows[0])
         with off_site(network, bucket):
             new = follow_the_runbook(network, shop, waiting)
 
@@ -168,6 +181,11 @@ def test_every_buyer_keeps_their_seats_if_the_site_is_lost_while_webhooks_lag(
         seats = [(one["event_id"], seat) for one in orders for seat in one["seat_ids"]]
         assert len(seats) == len(set(seats))
         assert admin.owed_refunds() == []
+        assert len(old_codes) >= LOST_ORDERS // 4
+        for code in old_codes:
+            scan = {"code": code, "scan_id": code}
+            admission = admin.call("POST", f"/events/{shows[0]}/admissions", scan).json
+            assert admission["result"] == "admitted"
         shop.buy(shows[0])
         (new.root / "root/payments.csv").write_text(shop.export())
         assert new.run(RECONCILE.replace("NODE", "10.0.0.4")) == ""

@@ -2,7 +2,6 @@
 
 `RestorePlanTests` and `SimulatedInstallationTests` have the parts that need no machines."""
 
-import contextlib
 import json
 import re
 import shutil
@@ -111,9 +110,6 @@ def restore_from_off_site(network, shop, bucket):
         copies = list(bucket.glob("machines/node-?-*/now"))
         return len(copies) == 3 and all(last_index(sixth, copy) >= index for copy in copies)
 
-    # A log file is closed after a minute, and sent within another.
-    with contextlib.suppress(AssertionError):
-        wait_until(are_new_copies_complete)
     wait_until(are_new_copies_complete, "the new cluster's copies")
     for number in (1, 2, 3, 4, 5):
         network.cut_power(number)

@@ -28,7 +28,7 @@ CARRY_OFF, _, BRING_BACK = re.findall(
     r"(?s)sh\n((?:sudo install|rclone) .*?)```", (RUNBOOK / "Backups.md").read_text()
 )
 RESTORE_NODE = re.search(r"(?s)(systemctl stop .*?)```", (RUNBOOK / "Restore.md").read_text())[1]
-RESTORE, UNDO_MISTAKE = (block.strip() for block in BLOCKS[1:3])
+RESTORE, UNDO_MISTAKE, REPAIR = (block.strip() for block in BLOCKS[1:4])
 REMOTE_FOLDER = "var/lib/holdfast-offsite/remote"
 REMOTE = f"rclone config create offsite crypt remote=/{REMOTE_FOLDER} password=secret"
 CARRY_OFF = CARRY_OFF.replace("sudo ", "") + re.search(r"`(tar .*?)`", GUIDE)[1]
@@ -59,9 +59,11 @@ class Shop:
         wait_until(listed, f"the problems {codes}")
         assert status(self.machine, "/health") == (503 if codes else 200)
 
-    def resume(self):
-        assert call(self.machine, f"/events/{self.event}", as_admin=True)["status"] == "paused"
-        self.machine.run(f"holdfast event resume {self.event} --key-file shop/admin-key")
+    def repair(self):
+        """Nobody has paid since the backup."""
+        assert "not_ready" in str(call(self.machine, "/shop", options=""))
+        export = "echo reference,amount,currency,refund_of >payments.csv"
+        assert "is on sale again" in self.machine.run(f"{export}\n{REPAIR}")
 
     def has(self):
         return [status(self.machine, f"/orders/{order}") == 200 for order in self.orders]
@@ -112,6 +114,7 @@ def restore_too_early_and_undo_it(shop, machine):
     assert "1 order.confirmed" in output
     assert shop.orders[-1] in output and shop.has()[-2:] == [True, False]
     machine.run(re.search(r"To undo this, run: (.*)", output)[1] + " --yes")
+    shop.repair()
     assert all(shop.has())
 
 
@@ -156,14 +159,13 @@ def test_a_shop_says_what_breaks_and_survives_its_machine(debian, tmp_path):  # 
         secrets = f"sk_live_1\nwhsec_1\n{MAIL_PASSWORD}\n"
         assert "add --restore" in shop.machine.attempt(f"{INSTALL} {OWN_CERTIFICATE} --yes").stdout
         assert "is restored" in shop.machine.run(f"{REMOTE}\n{BRING_BACK}{RESTORE}", secrets)
+        shop.repair()
         assert all(shop.has()) and call(shop.machine, "/shop")["name"] == "Globe"
-        shop.resume()
         shop.sell()
         upgrade = APT[-1].replace("install", "install --reinstall").split(" nginx")[0]
         assert "is open" in shop.machine.run(f"{upgrade}; {INSTALL}")
         shop.sell()
         restore_too_early_and_undo_it(shop, shop.machine)
-        shop.resume()
         shop.sell()
         shop.await_mail()
         shop.await_problems()

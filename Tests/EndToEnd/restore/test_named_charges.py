@@ -1,6 +1,8 @@
 """The example shop loses sales whose webhooks never came, and the repair finds them at Stripe."""
 
 import contextlib
+import csv
+import io
 import json
 from pathlib import Path
 
@@ -36,7 +38,8 @@ def export_as(form: str, site: Site) -> str:
         rows.append([one["payment_id"], f"{one['amount'] / 100:.2f}", "EUR", "", *names])
         if refunded := one["amount_refunded"]:
             rows.append(["re_1", f"{refunded / 100:.2f}", "EUR", one["payment_id"]])
-    return "\n".join(",".join(row) for row in rows)
+    csv.writer(text := io.StringIO()).writerows(rows)
+    return text.getvalue()
 
 
 @pytest.mark.slow_except("dashboard")
@@ -58,12 +61,12 @@ def test_paid_seats_come_back_from_stripes_export_alone(tmp_path: Path, form: st
         site.restore()
         export.write_text(export_as(form, site))
         assert "has expired" in site.pay(unpaid).text
-        repair, key = ["order", "compare", export, "--apply"], tmp_path / "repair-key"
+        repair = ["order", "compare", export, "--apply", "--seller", "seller"]
+        key = tmp_path / "repair-key"
         done = site.holdfast(*repair, key_file=key)
         assert done.returncode == 3 and "1 lines need" in done.stdout, done.stdout
-        assert "because money was refunded" in done.stdout
-        assert "bob" in done.stdout.partition("Write to these buyers")[2]
-        assert site.holdfast(*repair, "--unlock", key_file=key).returncode == 0
+        assert "of it was refunded" in done.stdout and "Send its tickets" in done.stdout
+        assert site.holdfast(*repair, "--unlock", key_file=key).returncode == 3
 
         for user, payment in payments.items():
             site.land(sale.browsers[user], payment)
@@ -75,12 +78,6 @@ def test_paid_seats_come_back_from_stripes_export_alone(tmp_path: Path, form: st
         done = site.holdfast("reconcile", export)
         assert (done.returncode, done.stdout) == (0, "")
 
-        # The runbook's two ways to settle the line.
-        allotments = site.node.ask("GET", f"/events/{sale.event}/allotments")["data"]
-        (code,) = [one["code"] for one in allotments if one["allotment"] == "repair-aside"]
-        aside = {"allotment": "repair-aside", "code": code}
-        hold = site.node.seller.hold(sale.event, key="k", user_id="cy", seat_ids=["S-A-4"], **aside)
-        site.node.seller.release(hold["hold_id"])
         assert site.holdfast("event", "unblock", sale.event, "S-A-4").returncode == 0
         assert site.hold(site.log_in("eve"), sale.event, ["S-A-4"]).startswith("/holds/")
 
@@ -101,7 +98,8 @@ def test_disputes_and_refunds_reach_an_order_that_was_booked_again(tmp_path: Pat
         site.restore()
         export.write_text(export_as("dashboard", site))
         key = tmp_path / "repair-key"
-        assert site.holdfast("order", "compare", export, "--apply", key_file=key).returncode == 0
+        repair = ["order", "compare", export, "--apply", "--seller", "seller"]
+        assert site.holdfast(*repair, key_file=key).returncode == 0
 
         def waits() -> list[str]:
             site.settle()
@@ -116,7 +114,7 @@ def test_disputes_and_refunds_reach_an_order_that_was_booked_again(tmp_path: Pat
         assert waits() == ["dispute"]
 
 
-def test_a_charge_without_seats_is_listed_with_the_reference_for_a_sale(tmp_path: Path) -> None:
+def test_a_charge_without_seats_is_listed_with_its_reference(tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
         site = Site(tmp_path, stack)
         sale, export = Sale(site), tmp_path / "payments"
@@ -126,7 +124,7 @@ def test_a_charge_without_seats_is_listed_with_the_reference_for_a_sale(tmp_path
         export.write_text(export_as("dashboard", site).replace("S-A-1", ""))
         done = site.holdfast("order", "compare", export, key_file=tmp_path / "repair-key")
         (intent,) = site.stripe_list("payment_intents")
-        assert f"sell them with the reference {intent['id']}" in done.stdout
+        assert f"not_restored  {intent['id']}" in done.stdout and "ask the buyer" in done.stdout
 
 
 def test_the_shop_refunds_an_order_that_was_booked_after_the_lock(tmp_path: Path) -> None:
@@ -140,13 +138,11 @@ def test_the_shop_refunds_an_order_that_was_booked_after_the_lock(tmp_path: Path
         site.pay(sale.check_out("bob", 1))
         site.restore()
         export.write_text(export_as("dashboard", site))
-        repair = ["order", "compare", export, "--apply"]
+        repair = ["order", "compare", export, "--apply", "--seller", "seller"]
         done = site.holdfast(*repair, "--unlock", key_file=tmp_path / "repair-key")
-        assert "stays paused" in done.stdout
+        assert done.returncode == 3 and "not_restored" in done.stdout
 
         site.holdfast("order", "release", site.node.admin.user_orders("ann")[0]["order_id"])
-        site.holdfast(*repair)
-        site.holdfast("event", "resume", sale.event)
         assert site.holdfast(*repair).returncode == 0
         site.node.admin.cancel(site.node.admin.user_orders("bob")[0]["order_id"])
         site.settle()

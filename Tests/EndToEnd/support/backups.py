@@ -34,12 +34,19 @@ def await_backup(shop, folder):
     wait_until(lambda: any(span["last_index"] >= goal for span in spans(folder)), "the backup")
 
 
-def restore(shop, source, *options):
+def with_repair_key(shop, options, locked):
+    """Several members need `--repair`, unless the test is about that."""
+    is_chosen = locked or "--open" in options or "--repair" in options
+    return options if is_chosen else (*options, "--repair", shop.folder / "unused-repair-key")
+
+
+def restore(shop, source, *options, locked=False):
     """Restores a node of a new cluster. Returns its directory and what the command printed."""
     data = shop.folder / f"restored-{uuid.uuid4().hex}"
     config = shop.folder / "node-1/restored.json"
     text = (shop.folder / "node-1/config.json").read_text()
     config.write_text(with_new_id(re.sub(r'("data_dir": ")[^"]*', rf"\g<1>{data}", text)))
+    options = with_repair_key(shop, options, locked)
     return data, attempt(HOLDFAST, "restore", source, "--config", config, *options)
 
 
@@ -47,8 +54,10 @@ def with_new_id(config):
     return re.sub(r'("cluster_id": ")\w+', r"\g<1>" + "5" * 32, config)
 
 
-def restore_cluster(shop, source, *options):
-    """Deletes every node's data, and starts a new cluster in the old one's place."""
+def restore_cluster(shop, source, *chosen, locked=False):
+    """Deletes every node's data, and starts a new cluster in the old one's place. Its lock ends at
+    once, unless the test has asked for one."""
+    options = with_repair_key(shop, chosen, locked)
     for number in shop.numbers:
         shop.attempt("kill", str(number))
     for number in shop.numbers:
@@ -60,6 +69,11 @@ def restore_cluster(shop, source, *options):
         output = run(HOLDFAST, "restore", source, "--config", node / "config.json", *options)
     for number in shop.numbers:
         shop.do("start", str(number))
+    if options != chosen:
+        shop.await_ready(1)
+        for key in shop.ask("GET", "/keys")["data"]:
+            if key.get("repair"):
+                shop.client().call("DELETE", f"/keys/{key['key_id']}")
     return output
 
 

@@ -6,7 +6,6 @@ import json
 import random
 import subprocess
 import time
-from collections import Counter
 from urllib.request import Request, urlopen
 
 from backups import restore_cluster
@@ -99,36 +98,8 @@ class Theatre:
 
         return wait_until(settled, "the provider's refunds")[0]
 
-    def books(self):
-        """What each person has: seats with their value, cash that is owed, and card refunds."""
-        owed = Counter()
-        for refund in self.owed():
-            owed[person(refund)] += refund["amount"]
-        seats = {(order["event_id"], seat["seat_id"], person(order), order["status"],
-                  seat["ticket_type"], seat["amount"] - seat.get("refunded", 0))
-                 for order in self.orders() if order["status"] in ("confirmed", "pending")
-                 for seat in order["seats"]}
-        charges = self.cluster.provider.call("GET", "/charges").json["data"]
-        return seats, owed, {one["payment_id"]: one["amount_refunded"] for one in charges}
-
-    def takings(self):
-        """What the ledger has from each cash payment and payout, by their references."""
-        sums = Counter()
-        for row in self.ask("GET", "/ledger")["data"]:
-            if row["method"] == "cash":
-                sums[row["reference"]] += row["amount"]
-        return sums
-
     def changes(self):
         return self.ask("GET", "/changes?limit=1000")["data"]
-
-    def disputes(self):
-        return {dispute["reference"]: dispute["status"] for order in self.orders()
-                for payment in order["payments"] for dispute in payment.get("disputes", [])}
-
-
-def person(document):
-    return " ".join([document["user_id"], *document.get("holder", {}).values()])
 
 
 class Shop(Theatre):
@@ -160,10 +131,6 @@ class Shop(Theatre):
         random.Random(1).shuffle(bodies)
         (self.cluster.folder / "hooks").write_text("\n".join(bodies))
 
-    def restore_without_lock(self):
-        restore_cluster(self.cluster, self.backup)
-        self.cluster.await_ready(1)
-
     def ledger(self):
         rows = self.ask("GET", "/ledger")["data"]
         return sorted((row["reference"], row["amount"]) for row in rows)
@@ -186,7 +153,7 @@ def compare(cluster, *words, **options):
     output, messages = process.communicate()
     lines = json.loads(output or '{"data": []}')["data"]
     print(messages, *(f"{line['order_id']} {line['advice']}" for line in lines), sep="\n")
-    return process.returncode, [line for line in lines if not line["new_order_id"]], messages
+    return process.returncode, lines, messages
 
 
 def is_locked(cluster):

@@ -18,7 +18,7 @@ extension Shell {
         return try run {
             let commands = [
                 VenueCommand.command(drawingError: PlanFile.drawingError), EventCommand.command,
-                OrderCommand.command,
+                OrderCommand.command { _ in nil },
                 DrawCommand.command, CertificateCommand.command,
             ]
             return commands.first { $0.name == command }?.run(line) ?? -1

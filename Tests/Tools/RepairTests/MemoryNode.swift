@@ -53,6 +53,7 @@ final class MemoryNode {
     var lastIndex: LogIndex { core.appliedIndex }
 
     var time: WallTime { now.wall }
+    var isBalanced: Bool { core.inventory.ledger().unbalancedEvents == 0 }
 
     /// The node archives a show as soon as that is over. A restored node doesn't.
     convenience init(seed: UInt64) throws {

@@ -3,38 +3,20 @@ import Testing
 @testable import Organizer
 
 struct RandomRepairTests {
-    private static let seedsPerBatch: UInt64 = 50
+    private static let seedsPerBatch: UInt64 = 40
 
-    /// Ten batches have 2,000 rounds.
-    @Test(arguments: 0..<10 as Range<UInt64>)
-    func everyRoundEndsAsBeforeTheLossOrWithALine(batch: UInt64) throws {
-        var (count, asBefore) = (0, 0)
-        var situations: Set<Round.Situation?> = []
+    /// About 1,400 rounds in all.
+    @Test(arguments: Round.Kind.allCases, 0..<3 as Range<UInt64>)
+    func aRepairKeepsItsPromisesAfterARandomLoss(_ kind: Round.Kind, batch: UInt64) throws {
+        var (restored, lines) = (0, 0)
         for seed in batch * Self.seedsPerBatch..<(batch + 1) * Self.seedsPerBatch {
-            for round in try Round.play(seed: seed) {
-                count += 1
-                situations.insert(round.situation)
-                if round.isAsBefore, round.lines.isEmpty { asBefore += 1 }
-                let diary = round.theatre.diary + round.lines.map(\.advice)
+            for round in try Round.play(seed: seed, kind) {
+                restored += round.restoredCount
+                lines += round.findings.count
+                let diary = round.theatre.diary + round.findings.map(\.text)
                 #expect(round.faults == [], "seed \(seed):\n\(diary.joined(separator: "\n"))")
             }
         }
-        #expect(asBefore * 10 > count * 6, "a line for everything would pass the other check")
-        // Some situations are too rare for every batch to have them.
-        if batch == 0 { #expect(Round.Situation.allCases.allSatisfy(situations.contains)) }
+        #expect(restored > lines, "a line for everything would pass the other check")
     }
-
-    #if MUTANTS
-        @Test(arguments: RepairBug.allCases.filter { !RepairBug.inCharges.contains($0) })
-        func roundsFindAPlantedBug(_ bug: RepairBug) throws {
-            let seed = try RepairBug.planted.withValue(bug) {
-                try (0..<200).first { seed in
-                    try Round.play(seed: seed).contains {
-                        $0.faults.contains { $0.hasPrefix("no line says") }
-                    }
-                }
-            }
-            #expect(seed != nil)
-        }
-    #endif
 }

@@ -84,32 +84,34 @@ struct RandomSale {
         }
     }
 
-    /// Moves money in a way that a provider's export shows, even if the shop never hears of it.
-    /// - Parameter mayRefundAll: false if the order may be lost too. In an export, goodwill for all
-    ///   of an unknown order's money looks like a cancellation, so no line would tell of its seats.
-    mutating func stepThatAnExportShows(mayRefundAll: Bool = true) throws {
+    /// A purchase, an abandoned checkout, a cancellation, a goodwill refund or a payout.
+    mutating func plainStep() throws {
         let show = pick(theatre.shows)
-        let live = try theatre.orders(of: show).filter { $0.orderStatus != .failed }
-        let byCard = live.filter {
-            $0.orderStatus == .confirmed && $0["payment"]?["provider"]?.text == "simulated"
-                && $0["exchange"] == nil
-                && $0.list("seats").contains { $0.number("amount") > $0.number("refunded") }
-        }
-        let owed = try theatre.owed().filter { $0.isExternal && $0.string("method") == "card" }
-        if !owed.isEmpty, chance(70) {
+        let orders = try theatre.orders(of: show).filter { $0.orderStatus != .failed }
+        let paid = orders.filter { $0.orderStatus == .confirmed }
+        let owed = try theatre.owed().filter(\.isExternal)
+        if !owed.isEmpty, chance(50) {
             let call = "POST /payments/\(pick(owed).string("refund_id"))/refunded"
-            try theatre.attempt(call, #""reference":"out_\#(theatre.next())""#, as: MemoryNode.shop)
-        } else if !byCard.isEmpty, chance(70) {
-            let order = pick(byCard)
-            let path = "POST /orders/\(order.string("order_id"))"
-            let goodwill = #""amount":\#(pick([500, mayRefundAll ? order.number("amount") : 100]))"#
-            let (verb, fields) = pick([("cancel", ""), ("refunds", goodwill)])
-            try theatre.attempt("\(path)/\(verb)", fields)
+            try theatre.attempt(call, #""reference":"out_\#(theatre.next())""#)
+        } else if !paid.isEmpty, chance(45) {
+            let order = pick(paid)
+            let seat = #""seat_ids":\#([pick(order.seatIDs)])"#
+            let (verb, fields) = pick([
+                ("cancel", ""), ("cancel", seat), ("cancel", seat + #","refund":700"#),
+                ("refunds", #""amount":500"#),
+            ])
+            try theatre.attempt("POST /orders/\(order.string("order_id"))/\(verb)", fields)
         } else {
-            let seats = freeSeats(1, besides: live)
-            let way: Theatre.Way = pick([.card, .shopsCard, .checkout])
-            let order = try theatre.sell(seats, at: show, by: way, person(newGuest()))
-            if let order, way == .checkout { try reportCharge(for: order) }
+            let seats = freeSeats(pick([1, 2, 3]), besides: orders)
+            let way: Theatre.Way = pick([.card, .shopsCard, .checkout, .cash])
+            guard !seats.isEmpty,
+                let order = try theatre.sell(seats, at: show, by: way, person(buyer())),
+                way == .checkout
+            else { return }
+            guard chance(40) else { return try reportCharge(for: order) }
+            let payment = order["payment"]?.string("payment_id") ?? ""
+            try theatre.ask("POST /payments/\(payment)", #""status":"failed""#, as: MemoryNode.shop)
+            try theatre.ask("DELETE /reservations/\(order.string("hold_id"))", as: MemoryNode.shop)
         }
     }
 
@@ -260,7 +262,7 @@ struct RandomSale {
     private mutating func change(_ show: String) throws {
         let event = "/events/\(show)"
         switch random.next(below: 6) {
-        case 0: try theatre.attempt("PATCH \(event)", #""prices":{"S":\#(pick([2_500, 5_000]))}"#)
+        case 0: try theatre.attempt("PATCH \(event)", #""prices":{"*":\#(pick([2_500, 5_000]))}"#)
         case 1, 2:
             let block = #""seat_ids":["\#(pick(Theatre.seats))"],"blocked":\#(chance(70))"#
             try theatre.attempt("POST \(event)/blocks", block)

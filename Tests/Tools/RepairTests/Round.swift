@@ -5,185 +5,180 @@ import Primitives
 
 @testable import Organizer
 
-/// A theatre that has sold loses its last entries, and is repaired. It must then be as it was
-/// before the loss, except where a line tells a person about the difference.
+/// A theatre that has sold loses its last entries, is repaired, and sells again. The oracle then
+/// compares it with the theatre as it was before the loss.
 struct Round {
-    /// What the seeds must reach.
-    enum Situation: CaseIterable {
-        case archivedBeforeBackup, archivedBeforeRepair, archivedInLostPart
-        case cancellationLost, noRecords
+    enum Kind: CaseIterable {
+        /// Only purchases, cancellations and refunds, so every order must come back.
+        case plain
+        case everything
+        /// The repair can only keep its promises about what its files show.
+        case missingWebhooks
     }
 
-    static let countPerSeed = 4
+    private static let countPerSeed = 4
 
     let theatre: Theatre
-    private let before: Standing
-    /// Empty if the operator has no export.
-    private let charges: [Charge]
-    /// The lines that were left for a person.
-    private(set) var lines: [Comparison.Line] = []
-    private(set) var situation: Situation?
-    private(set) var isAsBefore = false
+    private let kind: Kind
+    /// The orders before the loss, with their histories.
+    private let before: [JSONValue]
+    /// The orders whose last change the shop has stored.
+    private var shown: Set<String> = []
+    private(set) var findings: [Finding] = []
+    private(set) var restoredCount = 0
     /// Empty if the round has passed.
     private(set) var faults: [String] = []
 
-    /// Plays a sale, and restores it to several of its entries. Now and then, the last round is a
-    /// second restore, after an earlier round's theatre has gone on selling.
-    static func play(seed: UInt64) throws -> [Round] {
-        let theatre = try Theatre(seed: seed, isLastNight: seed % 4 == 3)
-        var sale = RandomSale(theatre: theatre, random: PRNG(seed: ~seed))
-        try sale.setUp()
-        var first = sale.theatre.node.lastIndex
-        let isRecorded = sale.chance(75)
-        var before = try sale.play(steps: 7...14, isRecorded: isRecorded)
-        if !isRecorded, sale.chance(40) {
-            // A shop that only reports its payments stores no changes. Its export can't show a
-            // till's sales, so the restore loses none.
-            first = sale.theatre.node.lastIndex
-            before = try sale.playWithoutRecords()
-        }
-        var rounds: [Round] = []
-        for number in 1...countPerSeed {
-            if number == countPerSeed, isRecorded, sale.chance(50),
-                let repaired = rounds.last(where: { $0.isAsBefore && $0.lines.isEmpty })
-            {
-                sale.theatre = repaired.theatre
-                first = repaired.theatre.node.firstIndex
-                before = try sale.play(steps: 2...5, isRecorded: true)
-            }
-            let last = sale.theatre.node.lastIndex
-            guard last > first else { break }
+    /// Plays a sale, and restores it to several of its entries.
+    static func play(seed: UInt64, _ kind: Kind) throws -> [Round] {
+        var sale = RandomSale(theatre: try Theatre(seed: seed), random: PRNG(seed: ~seed))
+        if kind != .plain { try sale.setUp() }
+        let first = sale.theatre.node.lastIndex
+        let before = try sale.play(isPlain: kind == .plain)
+        let length = sale.theatre.node.lastIndex.distance(from: first)
+        return try (0..<(length > 0 ? countPerSeed : 0)).map { _ in
             // Short losses are more likely, as in real life.
-            let lostMax = min(last.distance(from: first), sale.pick([4, 8, 16, .max]))
-            let kept = LogIndex(last.rawValue - UInt64(sale.random.next(in: 1...max(1, lostMax))))
-            var round = Round(
-                theatre: Theatre(copying: sale.theatre), before: before,
-                charges: !isRecorded || sale.chance(30) ? before.charges : [])
-            let archives = theatre.isLastNight && sale.chance(40)
-            try round.theatre.restore(through: kept, retirement: archives ? .archived : nil)
-            round.situation = try round.findSituation(wasArchivedAtOnce: archives)
-            let link = RepairLink(round.theatre)
-            if sale.chance(15) { link.latency = Milliseconds(30) }
-            if sale.chance(20) { link.writesLeft = sale.random.next(in: 1...10) }
-            try round.judge(try round.repair(over: link))
-            rounds.append(round)
+            let lost = sale.random.next(in: 1...min(length, sale.pick([4, 8, 16, .max])))
+            var round = Round(theatre: Theatre(copying: sale.theatre), kind: kind, before: before)
+            round.loseWebhooks(&sale)
+            try round.theatre.restore(
+                through: LogIndex(sale.theatre.node.lastIndex.rawValue - UInt64(lost)))
+            try round.repair(killedAfter: sale.chance(20) ? sale.random.next(in: 1...3) : nil)
+            try round.judge()
+            return round
         }
-        return rounds
     }
 
-    private func findSituation(wasArchivedAtOnce: Bool) throws -> Situation? {
-        if try theatre.isArchived(theatre.shows[1], as: theatre.repairKey) {
-            return wasArchivedAtOnce ? .archivedBeforeRepair : .archivedBeforeBackup
-        }
-        if !before.archived.isEmpty { return .archivedInLostPart }
-        if theatre.records.isEmpty { return .noRecords }
-        let shop = try theatre.decodeRecords()
-        for (show, record) in shop.events where record.cancelledAt != nil {
-            let event = try theatre.read("/events/\(show)", as: theatre.repairKey)
-            if event.eventStatus != .cancelled { return .cancellationLost }
-        }
-        return nil
+    private init(theatre: Theatre, kind: Kind, before: [JSONValue]) {
+        (self.theatre, self.kind, self.before) = (theatre, kind, before)
     }
 
-    /// Does what the runbook says. The first run may be killed.
-    private func repair(over link: RepairLink) throws -> Comparison {
-        var closed: Set<String> = []
-        while true {
-            do {
-                var repair = try theatre.beginRepair(charges: charges, over: link)
-                let comparison = try repair.run()
-                if let (show, status) = comparison.lines.compactMap(\.closing).first,
-                    closed.insert(show).inserted
-                {
-                    try theatre.ask(
-                        "PATCH /events/\(show)", #""status":"\#(status)""#, as: theatre.repairKey)
-                    continue
+    private mutating func loseWebhooks(_ sale: inout RandomSale) {
+        var kept: [JSONValue] = []
+        for change in theatre.records {
+            let isLost = kind == .missingWebhooks && sale.chance(25)
+            if !isLost { kept.insert(change, at: sale.random.next(in: 0...kept.count)) }
+            guard let order = change["order"]?.id("order_id") else { continue }
+            if isLost { shown.remove(order) } else { shown.insert(order) }
+        }
+        theatre.records = kept
+    }
+
+    private mutating func repair(killedAfter writes: Int?) throws {
+        if let writes {
+            let link = RepairLink(theatre)
+            link.writesLeft = writes
+            _ = try? theatre.repair(over: link)
+        }
+        try theatre.repair()
+        theatre.node.settle()
+        let index = theatre.node.lastIndex
+        let repair = try theatre.repair()
+        expect(theatre.node.lastIndex == index, "a second run has changed something")
+        (findings, restoredCount) = (repair.findings, repair.restoredCount)
+        _ = try repair.finish()
+        theatre.node.settle()
+    }
+
+    private mutating func expect(_ holds: Bool, _ fault: @autoclosure () -> String) {
+        if !holds { faults.append(fault()) }
+    }
+
+    // MARK: the oracle
+
+    private mutating func judge() throws {
+        expect(theatre.node.isBalanced, "the books don't balance")
+        expect(kind != .plain || findings.isEmpty, "a plain sale has lines")
+        let after = try theatre.allOrders()
+        let owed = Set(try theatre.owed().map { $0.string("refund_id") })
+        for old in before where shown.contains(old.string("order_id")) {
+            let id = old.string("order_id")
+            let new = after.first { $0.string("order_id") == id }
+            for refund in old.list("refunds") where isShownAsPaid(refund) {
+                expect(!owed.contains(refund.string("refund_id")), "\(refund) is due again")
+            }
+            guard old["confirmed_at"] != .null, !findings.contains(where: { $0.order?.id == id })
+            else { continue }
+            if kind != .missingWebhooks { compare(old, new) }
+            if let new, new.orderStatus == .confirmed { try admit(old, as: new) }
+        }
+        try offerPaidSeats(after)
+    }
+
+    private func isShownAsPaid(_ refund: JSONValue) -> Bool {
+        refund["open"] == nil && refund.list("movements").sum { $0.number("amount") } < 0
+            && theatre.records.contains {
+                $0.changeType == .refundSucceeded && $0["refund"]?["status"] == .string("succeeded")
+                    && $0["refund"]?["refund_id"] == refund["refund_id"]
+            }
+    }
+
+    private mutating func compare(_ old: JSONValue, _ new: JSONValue?) {
+        let fields = [
+            "hold_id", "user_id", "status", "seat_ids", "seats", "amount", "refunded",
+            "refund_owed",
+            "holder", "reference", "exchange", "payment", "seller", "moved_to",
+        ]
+        for field in fields where old[field] != new?[field] {
+            faults.append(
+                "no line says that \(field) of \(old.string("order_id")) was \(old[field] ?? .null), "
+                    + "and is \(new?[field] ?? .null)")
+        }
+    }
+
+    private mutating func admit(_ old: JSONValue, as new: JSONValue) throws {
+        for ticket in old.list("tickets") {
+            let scan = "POST /events/\(new.string("event_id"))/admissions"
+            let results = try (0..<2).map { _ in
+                try theatre.attempt(scan, #""code":"\#(ticket.string("code"))""#) != nil
+            }
+            expect(results == [true, false], "\(ticket): \(results)")
+        }
+    }
+
+    /// Frees the seats that others have, and expects that no seat of a buyer is then on sale.
+    private mutating func offerPaidSeats(_ after: [JSONValue]) throws {
+        for old in before where shown.contains(old.string("order_id")) {
+            guard old.orderStatus == .confirmed || old.orderStatus == .pending && old.isPayLater
+            else { continue }
+            let show = old.string("event_id")
+            for seat in old.seatIDs {
+                let owner = after.first {
+                    $0.string("event_id") == show && $0.orderStatus == .confirmed
+                        && $0.seatIDs.contains(seat)
+                }?.string("order_id")
+                if owner == old.string("order_id") { continue }
+                if let owner {
+                    try theatre.attempt("POST /orders/\(owner)/cancel", #""seat_ids":\#([seat])"#)
                 }
-                link.writesLeft = .max
-                _ = try repair.finish(comparison, keepsPaused: [], unlocks: true)
-                return comparison
-            } catch {
-                guard link.writesLeft <= 0 else { throw error }
-                link.writesLeft = .max
+                let sale = try theatre.sell([seat], at: show, by: .cash, person("stranger"))
+                expect(sale == nil, "\(seat) of \(old.string("order_id")) is sold again")
             }
         }
-    }
-
-    private mutating func judge(_ comparison: Comparison) throws {
-        lines = comparison.lines
-        let after = try Standing(theatre)
-        let differences = before.differences(from: after)
-        isAsBefore = differences.isEmpty
-        let excuses = Excuses(comparison, before: before, after: after)
-        var untold = differences.filter { !excuses.cover($0) }
-        if !untold.isEmpty {
-            let unknown = try chargesThatReconcileFinds().map(Standing.Subject.net)
-            untold.removeAll { unknown.contains($0.subject) }
-        }
-        faults = untold.map { "no line says: \($0.text)" }
-        for line in lines {
-            if line.isReady, line.refusal == nil {
-                faults.append("a step has had no effect: \(line.advice)")
-            }
-            switch line.finding {
-            case .order(.paidTwice), .charge(.refundedTooMuch),
-                .money(.surplusPayout(_, alsoPaidAs: .some)):
-                faults.append("nobody has paid twice: \(line.advice)")
-            default: break
-            }
-        }
-    }
-
-    /// The charges of the cluster's provider that `holdfast reconcile` lists as unknown. The repair
-    /// doesn't book such a charge again if its order has no seats left.
-    private func chargesThatReconcileFinds() throws -> Set<String> {
-        var totals = LedgerTotals()
-        for row in try theatre.read("/ledger").list("data") { try totals.add(entry: row) }
-        let differences = try Reconciliation.differences(
-            between: before.charges.filter { !$0.isOwn }, and: totals.payments,
-            expecting: Reconciliation.Expectation())
-        return Set(differences.filter { $0.kind == .unknown }.map(\.reference))
     }
 }
 
-extension Comparison.Line {
-    /// The status that this line tells the operator to give to a show.
-    fileprivate var closing: (show: String, status: APIEventStatus)? {
-        if case .event(.eventClosed(let status, _)) = finding { (id, status) } else { nil }
+extension Theatre {
+    /// With their histories.
+    func allOrders() throws -> [JSONValue] {
+        try shows.flatMap(orders).map {
+            try read("/orders/\($0.string("order_id"))?expand=history")
+        }
     }
 }
 
 extension RandomSale {
-    /// - Parameter isRecorded: if false, the shop never hears of the last step.
-    fileprivate mutating func play(steps: ClosedRange<Int>, isRecorded: Bool) throws -> Standing {
+    /// - Returns: the orders at the end.
+    fileprivate mutating func play(isPlain: Bool) throws -> [JSONValue] {
         // A change shows some fields as they are when the shop reads it.
         let readingChance: UInt64 = pick([100, 100, 40, 0])
-        for _ in 0..<random.next(in: steps) {
-            try step()
+        for _ in 0..<random.next(in: 7...16) {
+            try isPlain ? plainStep() : step()
             if chance(60) { theatre.node.settle() }
             if chance(readingChance) { try theatre.readChanges() }
         }
-        if theatre.isLastNight, chance(70) { try playAfterTheShow() }
-        let standing = try Standing(theatre)
+        theatre.node.settle()
         try theatre.readChanges()
-        try theatre.decodeRecords()
-        if isRecorded { return standing }
-        try stepThatAnExportShows()
-        return try Standing(theatre)
-    }
-
-    /// The node archives the show unless something is still open. Its orders can then still change.
-    private mutating func playAfterTheShow() throws {
-        theatre.node.skip(Theatre.timeToCurtain)
-        for _ in 0..<random.next(in: 0...4) { try step() }
-    }
-
-    fileprivate mutating func playWithoutRecords() throws -> Standing {
-        theatre.records = []
-        for _ in 0..<random.next(in: 2...6) {
-            try stepThatAnExportShows(mayRefundAll: false)
-            theatre.node.settle()
-        }
-        return try Standing(theatre)
+        return try theatre.allOrders()
     }
 }

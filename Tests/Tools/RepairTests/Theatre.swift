@@ -1,4 +1,5 @@
 import API
+import Inventory
 import Primitives
 import Testing
 
@@ -9,7 +10,7 @@ import Testing
 /// Two small shows on a node in memory, a shop that keeps the changes, and an operator who restores
 /// and repairs.
 final class Theatre {
-    static let seats = (1...6).map { "S-A-\($0)" }
+    static let seats = (1...6).map { "Grand Café-A-\($0)" }
     static let timeToCurtain = Milliseconds.seconds(20)
 
     private(set) var node: MemoryNode
@@ -18,8 +19,7 @@ final class Theatre {
     /// What the first show has.
     var (hasWaitingList, hasPresale) = (false, false)
     /// The shop's copy of `GET /changes`.
-    var records: [JSONValue] = [] { didSet { decoded = nil } }
-    private var decoded: ShopRecords?
+    var records: [JSONValue] = []
     private var cursor = ""
     private var counter = 0
     private(set) var repairKey = ""
@@ -31,15 +31,16 @@ final class Theatre {
         self.isLastNight = isLastNight
         node = try MemoryNode(seed: seed)
         let rows = #"[{"id":"A","seats":{"from":1,"to":\#(Self.seats.count)}}]"#
-        let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
+        let hall =
+            #""name":"Hall","sections":[{"id":"Grand Café","name":"Stalls","rows":\#(rows)}]"#
         let venue = try ask("POST /venues", hall).string("venue_id")
         for (name, price) in [("Hamlet", 4_000), ("Tosca", 3_000)] {
             let isSoon = isLastNight && name == "Tosca"
             let start = isSoon ? (node.time + Self.timeToCurtain).text : "2030-01-16T19:30:00Z"
             let show = #"""
                 "name":"\#(name)","venue_id":"\#(venue)","starts_at":"\#(start)",
-                "currency":"EUR","prices":{"S":\#(price)},"ticket_types":[
-                {"id":"adult","name":"Adult"},{"id":"child","name":"Child","prices":{"S":1500}}]
+                "currency":"EUR","prices":{"*":\#(price)},"ticket_types":[
+                {"id":"adult","name":"Adult"},{"id":"child","name":"Child","prices":{"*":1500}}]
                 """#
             shows.append(try ask("POST /events", show).string("event_id"))
         }
@@ -52,7 +53,6 @@ final class Theatre {
         isLastNight = other.isLastNight
         (hasWaitingList, hasPresale) = (other.hasWaitingList, other.hasPresale)
         records = other.records
-        decoded = other.decoded
         counter = other.counter
         diary = other.diary
     }
@@ -114,13 +114,6 @@ final class Theatre {
         cursor = page.string("next")
     }
 
-    @discardableResult
-    func decodeRecords() throws -> ShopRecords {
-        let shop = try decoded ?? ShopRecords(records.compactMap(Change.init))
-        decoded = shop
-        return shop
-    }
-
     // MARK: disaster
 
     /// - Parameters:
@@ -135,17 +128,17 @@ final class Theatre {
         cursor = try read("/changes?rewind=restore", as: repairKey).string("next")
     }
 
-    /// Sets up `holdfast order compare --apply` with the shop's records.
-    func beginRepair(
-        charges: [Charge] = [], scope: Comparison.Scope = .everything, over link: RepairLink? = nil
+    /// Runs `holdfast order compare --apply`, up to the decision whether to end the lock.
+    @discardableResult
+    func repair(
+        charges: [Charge] = [], _ options: Repair.Options = .init(applies: true, seller: "shop"),
+        over link: RepairLink? = nil
     ) throws -> Repair {
-        let input = Comparison.Input(
-            shop: try decodeRecords(), charges: charges, unreadFiles: [],
-            allotment: OwnAllotment.usual)
-        var repair = try Repair(
-            OrganizerClient(link ?? RepairLink(self)), input, scope: scope, events: [],
-            secretFile: nil)
+        let repair = try Repair(
+            OrganizerClient(link ?? RepairLink(self)), try records.compactMap(Change.init), charges,
+            options, readVenue: Layout.init(venue:))
         repair.report = { _ in }
+        try repair.run()
         return repair
     }
 }
@@ -159,7 +152,6 @@ final class RepairLink: ClusterConnection {
     var writesLeft = Int.max
     /// Whether a call, such as `GET /events`, fails with an internal error.
     var fails: (String) -> Bool = { _ in false }
-    private(set) var readCount = 0
 
     init(_ theatre: Theatre) { self.theatre = theatre }
 
@@ -180,9 +172,7 @@ final class RepairLink: ClusterConnection {
         let answer = ClusterClient.Answer(
             status: Int(response.status.rawValue), bytes: response.body,
             fields: Self.noFields)
-        if call.method == .get {
-            readCount += 1
-        } else {
+        if call.method != .get {
             let body = String(decoding: call.body, as: UTF8.self)
             theatre.diary.append(
                 "\(theatre.node.lastIndex.rawValue) repair: \(line) \(body) -> \(answer.status)")

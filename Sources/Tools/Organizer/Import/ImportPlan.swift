@@ -14,16 +14,18 @@ struct ImportPlan {
         var orders: [OrderState] = []
         /// The seats that imported orders have lost through cancellations and exchanges, by order.
         var lostSeats: [String: [String]] = [:]
-        /// The seats that an interrupted import has kept or held, and hasn't booked.
+        /// The seats that an interrupted import of 0.7.0 has kept or held, and hasn't booked.
         var keptSeats: Set<String> = []
-        var seatsPerOrderMax = Int64(HoldSeats.seatsMax)
-        var seatsPerUserMax: Int64?
     }
 
     /// The orders that are still to be booked, each with definite seats.
     private(set) var orders: [SoldOrder] = []
     /// The cluster's orders that an earlier run has booked from the table.
     private(set) var imported: [OrderState] = []
+    /// The seats to book that the organizer has blocked or allotted.
+    private(set) var blockedSeats: Set<String> = []
+    /// The seats that `holdfast order unimport` has taken off sale.
+    private(set) var unimportedSeats: Set<String> = []
     private(set) var errors: [PlanError] = []
     private(set) var notes: [String] = []
 
@@ -66,8 +68,10 @@ struct ImportPlan {
                 PlanError(line: nil, "an order is only partly taken back; " + correction(of: begun))
             )
         }
+        unimportedSeats = Set(sale.orders.filter(\.isUnimported).flatMap(\.listedSeats))
+            .filter { sale.hall.states[$0] == .blocked }
         checkSeats()
-        checkLimits()
+        checkSizes()
         assignStandingPlaces(except: Set(lines.keys))
     }
 
@@ -113,7 +117,6 @@ struct ImportPlan {
     }
 
     private mutating func checkSeats() {
-        var blockedCount = 0
         var owners: [String: OrderState] = [:]
         for order in sale.orders where order.isImported {
             for seat in order.seats { owners[seat] = order }
@@ -127,34 +130,33 @@ struct ImportPlan {
                 }
                 report(ticket.line, "\(ticket.seat) is already sold" + (advice ?? ""))
             case .held: report(ticket.line, "\(ticket.seat) is reserved, or somebody is buying it")
-            case .blocked: blockedCount += 1
+            case .blocked: blockedSeats.insert(ticket.seat)
             case .available, nil: break
             }
         }
-        guard blockedCount > 0 else { return }
+        blockedSeats.subtract(unimportedSeats)
+        if isContinuation { blockedSeats = [] }
+        guard !blockedSeats.isEmpty else { return }
         notes.append(
-            "\(blockedCount) of the seats are blocked or allotted. If their orders are "
+            "\(blockedSeats.count) of the seats are blocked or allotted. If their orders are "
                 + "cancelled later, the seats stay blocked")
     }
 
-    private mutating func checkLimits() {
-        var counts: [String: Int] = [:]
-        for order in sale.orders { counts[order.user, default: 0] += order.seats.count }
-        for order in orders {
-            let count = order.tickets.count
-            let user = order.user ?? order.paymentReference
-            counts[user, default: 0] += count
-            if count > sale.seatsPerOrderMax {
-                report(
-                    order.line,
-                    "order \(order.number) has \(count) seats, but seller_seats_per_hold_max "
-                        + "allows \(sale.seatsPerOrderMax); split it into several orders")
-            } else if let limit = sale.seatsPerUserMax, let total = counts[user], total > limit {
-                report(
-                    order.line,
-                    "its buyer would have \(total) seats, but the event allows \(limit); for the "
-                        + "import, run `holdfast event set \(sale.event.id) --max-seats none`")
+    /// Whether the seats are blocked for this import, as an interrupted run leaves them: all that
+    /// are left of a table that takes several requests.
+    private var isContinuation: Bool {
+        orders.count + imported.count > BookOrders.ordersMax
+            && orders.allSatisfy { order in
+                order.tickets.allSatisfy { $0.isAnyPlace || sale.hall.states[$0.seat] == .blocked }
             }
+    }
+
+    private mutating func checkSizes() {
+        for order in orders where order.tickets.count > HoldSeats.seatsMax {
+            report(
+                order.line,
+                "order \(order.number) has \(order.tickets.count) seats, but an order can have "
+                    + "\(HoldSeats.seatsMax); split it into several orders")
         }
     }
 
@@ -163,8 +165,14 @@ struct ImportPlan {
     private mutating func assignStandingPlaces(except named: Set<String>) {
         var free = sale.hall.standingPlaces.mapValues { places in
             let unnamed = places.filter { !named.contains($0) }
+            var kept = sale.keptSeats.union(unimportedSeats)
+            // An interrupted run has blocked the first places that were free.
+            if isContinuation, !imported.isEmpty {
+                let first = unnamed.prefix { sale.hall.states[$0] != .available }
+                kept.formUnion(first.filter { sale.hall.states[$0] == .blocked })
+            }
             return
-                (unnamed.filter(sale.keptSeats.contains)
+                (unnamed.filter(kept.contains)
                 + unnamed.filter { sale.hall.states[$0] == .available })[...]
         }
         for index in orders.indices {

@@ -6,9 +6,8 @@ import SystemIO
 
 /// `holdfast order import`: books the orders that another system has sold.
 ///
-/// Each order becomes a hold with the old prices, and a commit with `paid`, so no payment provider
-/// is asked. `OrderTable` reads the file, `ImportPlan` finds the orders that aren't booked yet,
-/// `ImportFence` keeps buyers away from their seats, and `ImportWorkers` books them.
+/// `OrderTable` reads the file, `ImportPlan` finds the orders that aren't booked yet, and
+/// `ImportBooking` books them as they were. No payment provider is asked.
 struct OrderImport {
     struct Options {
         var event: String
@@ -24,9 +23,6 @@ struct OrderImport {
         var form: ParsedArguments.Form
     }
 
-    /// A new cluster allows each user 20 holds a minute. If a user has more orders than this, such
-    /// as a box office, each order is booked for a user of its own, and then handed over.
-    private static let ordersPerUserMax = 10
     /// How many orders a dry run shows, and how many errors or notes of one kind are printed.
     private static let examplesMax = 5
 
@@ -108,7 +104,7 @@ struct OrderImport {
         }
         if !options.isDryRun {
             do {
-                try book(work.plan, of: table.orders, work.sale, work.fence)
+                try book(work.plan, of: table.orders, work.sale, work.former)
             } catch {
                 throw CommandError(
                     "\(error)\nThe import is incomplete. Run it again to continue.")
@@ -152,10 +148,10 @@ struct OrderImport {
 
     /// Finds what is left to book, and throws if a line or the event prevents it.
     private func prepare(_ table: OrderTable, _ event: JSONValue, _ hall: HallSeats) throws
-        -> (plan: ImportPlan, sale: ImportPlan.Sale, fence: ImportFence)
+        -> (plan: ImportPlan, sale: ImportPlan.Sale, former: FormerImport)
     {
-        let fence = try ImportFence(client, event, hall)
-        let sale = try readSale(event, hall, fence, table.orders)
+        let former = try FormerImport(client, event, hall)
+        let sale = try readSale(event, hall, former, table.orders)
         let plan = ImportPlan(table.orders, void: table.voidLines + table.skippedLines, sale)
         guard table.errors.isEmpty, plan.errors.isEmpty else {
             Self.report(plan.notes)
@@ -165,8 +161,10 @@ struct OrderImport {
             Self.report(plan.notes)
             throw failure([PlanError(line: nil, "the table has no sold seats")])
         }
-        if !plan.orders.isEmpty { try fence.checkEvent(at: SystemClock.wallNow()) }
-        return (plan, sale, fence)
+        if !plan.orders.isEmpty, !sale.event.status.isOnSaleOrPaused {
+            throw CommandError("the event is \(sale.event.status), so it takes no orders")
+        }
+        return (plan, sale, former)
     }
 
     private func ask(about table: OrderTable, _ plan: ImportPlan) throws {
@@ -183,16 +181,10 @@ struct OrderImport {
     }
 
     private func readSale(
-        _ event: JSONValue, _ hall: HallSeats, _ fence: ImportFence, _ table: [SoldOrder]
+        _ event: JSONValue, _ hall: HallSeats, _ former: FormerImport, _ table: [SoldOrder]
     ) throws -> ImportPlan.Sale {
         var sale = ImportPlan.Sale(event: EventState(event), hall: hall, orders: try readOrders())
-        sale.keptSeats = Set(fence.keptSeats.keys)
-        sale.seatsPerUserMax = event["max_seats_per_user"]?.integer
-        // The limit of seats in a hold is a node's setting, which only the OpenAPI document shows.
-        let schemas = (try? client.read("/openapi.json"))?.document?["components"]?["schemas"]
-        if let limit = schemas?["HoldRequest"]?["properties"]?["seat_ids"]?["maxItems"]?.integer {
-            sale.seatsPerOrderMax = limit
-        }
+        sale.keptSeats = former.keptSeats
         for exchange in sale.orders.filter(\.isBooked).compactMap(\.exchange) {
             sale.lostSeats[exchange.order, default: []] += exchange.seats
         }
@@ -212,118 +204,22 @@ struct OrderImport {
     // MARK: booking
 
     private func book(
-        _ plan: ImportPlan, of table: [SoldOrder], _ sale: ImportPlan.Sale, _ fence: ImportFence
+        _ plan: ImportPlan, of table: [SoldOrder], _ sale: ImportPlan.Sale, _ former: FormerImport
     ) throws {
-        let event = sale.event
-        let allotments = try fence.keep(plan.orders, sale.hall)
+        let event = sale.event.id
+        try former.undoPreparations()
         if options.sendsMail { try resendTickets(of: plan.imported) }
-        var orderCountByUser: [String?: Int] = [:]
-        for order in table { orderCountByUser[order.user, default: 0] += 1 }
-        let jobs = zip(plan.orders, allotments).map { order, allotment in
-            let user =
-                orderCountByUser[order.user, default: 0] > Self.ordersPerUserMax ? nil : order.user
-            let placeholder = SoldOrder.placeholderUser(
-                for: order.paymentReference, event: event.id)
-            return job(for: order, user: user ?? placeholder, event, allotment, code: fence.code)
-        }
-        do {
-            if !jobs.isEmpty { try fence.resume() }
-            try ImportWorkers(jobs, event: event.id).run(like: client)
-        } catch {
-            guard (try? fence.isTakenOver()) != true else {
-                throw CommandError("another import of this event has begun; wait for its end")
-            }
-            try? fence.restorePause(hasResumed: true)
-            throw error
-        }
-        try fence.restorePause(hasResumed: !jobs.isEmpty)
-        // An order that was taken back and hasn't returned may be in another table.
-        let current = sale.orders.filter { $0.isImported && !$0.isUnimported }
-        let references = Set(
-            table.map(\.paymentReference) + current.compactMap { $0.payment?.reference })
-        let imported = sale.orders.filter {
-            $0.isImported && references.contains($0.payment?.reference ?? "")
-        }.flatMap { $0.listedSeats + (sale.lostSeats[$0.id] ?? []) }
-        let left = try fence.release(imported: Set(imported))
-        if !left.isEmpty {
-            Self.report([
-                "\(left.count) seats of an unfinished or mistaken import aren't in this table, "
-                    + "and stay off sale. Import their table again. If they aren't sold, run "
-                    + "`holdfast event unblock \(shellLine(positionals: [event.id] + left))`, "
-                    + "and repeat this "
-                    + "import"
-            ])
-        }
-        // Orders have placeholder users if their user has too many, or after an interrupted run.
-        let mayHavePlaceholders =
-            orderCountByUser.contains { $0 != nil && $1 > Self.ordersPerUserMax }
-            || plan.imported.contains { Self.hasPlaceholderUser($0, event: event.id) }
-        if mayHavePlaceholders, table.contains(where: { $0.user != nil }) {
-            try handOver(table, event: event.id)
-        }
-    }
-
-    private func job(
-        for order: SoldOrder, user: String, _ event: EventState, _ allotment: ImportFence.Allotment,
-        code: String
-    ) -> ImportWorkers.Job {
-        // The key of a hold that has ended can't be used again, so each run has its own keys.
-        let key = JSONValue.string(
-            ImportFence.holdPrefix + Hex.encode(SecureRandom.bytes(count: 12)))
-        let holder = JSONValue.members([
-            "name": order.name.map(JSONValue.string), "email": order.email.map(JSONValue.string),
+        try ImportBooking(plan, at: event, sendsMail: options.sendsMail, client).run(sale.hall)
+        try former.handOver(plan.imported, to: table)
+        let imported = plan.imported.flatMap { $0.listedSeats + (sale.lostSeats[$0.id] ?? []) }
+        let left = sale.keptSeats.subtracting(
+            imported + plan.orders.flatMap { $0.tickets.map(\.seat) })
+        guard !left.isEmpty else { return try former.close() }
+        Self.report([
+            "\(left.count) seats of an unfinished or mistaken import aren't in this table, and stay "
+                + "off sale. Import their table again. If they aren't sold, run `holdfast event "
+                + "unblock \(shellLine(positionals: [event] + left.sorted()))`, and repeat this import"
         ])
-        let metadata =
-            order.metadata + (options.sendsMail ? [.init(ImportMark.mailKey, .string("true"))] : [])
-        let hold = JSONValue.members([
-            "client_reservation_id": key, "user_id": .string(user),
-            "seat_ids": .texts(order.tickets.map(\.seat)),
-            "allotment": .string(allotment.rawValue), "code": .string(code),
-            "ttl_seconds": event.holdSecondsMax.map(JSONValue.integer),
-            "reference": .string(order.reference ?? order.number),
-            "holder": holder.isEmpty ? nil : .object(holder),
-            "metadata": metadata.isEmpty ? nil : .object(metadata),
-        ])
-        let fares = order.tickets.map {
-            OrderState.Fare(seat: $0.seat, amount: $0.price, ticketType: $0.type)
-        }
-        let paid: JSONValue = .fields([
-            "method": .string(ImportMark.method), "reference": .string(order.paymentReference),
-            "amount": .integer(order.amount), "currency": .string(event.currency),
-        ])
-        return ImportWorkers.Job(
-            line: order.line, hold: JSONValue.object(hold + Booking.fields(of: fares)).bytes,
-            commit: JSONValue.fields(["idempotency_key": key, "paid": paid]).bytes)
-    }
-
-    private static func hasPlaceholderUser(_ order: OrderState, event: String) -> Bool {
-        order.user == SoldOrder.placeholderUser(for: order.payment?.reference ?? "", event: event)
-    }
-
-    /// Gives each order that still has a placeholder user to the user in the table.
-    private func handOver(_ table: [SoldOrder], event: String) throws {
-        let imported = try readOrders().byImportReference
-        let due = table.compactMap { order -> (id: String, body: JSONValue)? in
-            guard let booked = imported[order.paymentReference], booked.status == .confirmed,
-                Self.hasPlaceholderUser(booked, event: event), let user = order.user,
-                user != booked.user
-            else { return nil }
-            // A handover removes the holder unless the request repeats it.
-            return (
-                booked.id,
-                .fields([
-                    "user_id": .string(user), "holder": booked.holder.details?.json,
-                    "keep_tickets": .boolean(true),
-                ])
-            )
-        }
-        for (index, order) in due.enumerated() {
-            if index.isMultiple(of: 100) {
-                writeToStandardError(
-                    "\(due.count - index) orders are still to be given to their users\n")
-            }
-            _ = try client.sendWrite(.patch, path("/orders", order.id), order.body.bytes)
-        }
     }
 
     /// Asks for the tickets of orders that an earlier run has booked without `--mail`.

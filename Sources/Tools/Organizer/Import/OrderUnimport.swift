@@ -48,23 +48,25 @@ enum OrderUnimport {
         let orders = try client.list(eventPath + "/orders").map(OrderState.init)
         let due = try select(names, from: orders)
         let amount = "\(event.currency.text(due.sum(\.amount))) \(event.currency.code)"
+        let former = try FormerImport(client, event, try client.hall(of: id) ?? HallSeats(.null))
         if !due.isEmpty {
             try confirm(
                 "Take back imported orders for \(amount), \(due.count) in all? "
                     + "Their tickets stop working.",
                 arguments)
-            try ImportFence(client, event, HallSeats(.null)).keepReturningSeats()
+            try client.block(due.flatMap(\.seats), at: id)
             for (index, order) in due.enumerated() {
                 if index % 100 == 99 {
                     writeToStandardError("\(due.count - index) orders are left\n")
                 }
                 try takeBack(order, client)
             }
+        }
+        try former.undoPreparations()
+        if !due.isEmpty || !former.keptSeats.isEmpty {
             writeToStandardError(
-                "note: the seats stay off sale until you import their orders. If you won't, run "
-                    + "`holdfast event allot \(id) import --closes-at "
-                    + "\(SystemClock.wallNow().text) --then public`\n"
-            )
+                "note: the seats stay off sale until you import their orders. If you won't, "
+                    + "unblock them with `holdfast event unblock \(id) SEAT…`\n")
         }
         guard arguments.form == .text else {
             return writeToStandardOutput(json: jsonBody { $0.field("orders", due.count) })

@@ -26,7 +26,7 @@ struct SoldOrder {
 
     /// The owner of an order whose table names no user. Two events may each have an order 1001
     /// from different buyers, who must not share a user.
-    static func placeholderUser(for paymentReference: String, event: String) -> String {
+    func placeholderUser(at event: String) -> String {
         let digest = SHA256.digest(Array("\(event) \(paymentReference)".utf8))
         return "import-" + Hex.encode(Array(digest.bytes.prefix(12)))
     }

@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import itertools
+import json
 import os
 import shutil
 import sqlite3
@@ -147,6 +148,14 @@ class LaggingShop(contextlib.ExitStack):
         with contextlib.closing(sqlite3.connect(self.folder / "shop.db", timeout=30)) as database:
             query = "SELECT count(*) FROM hooks WHERE body LIKE '%\"order.confirmed\"%'"
             return int(database.execute(query).fetchone()[0])
+
+    def announced_codes(self, show: str) -> list[str]:
+        """The tickets that those webhooks have."""
+        with contextlib.closing(sqlite3.connect(self.folder / "shop.db", timeout=30)) as database:
+            hooks = [json.loads(body) for (body,) in database.execute("SELECT body FROM hooks")]
+        orders = [hook["data"]["order"] for hook in hooks if hook["type"] == "order.confirmed"]
+        tickets = [one for order in orders if order["event_id"] == show for one in order["tickets"]]
+        return sorted({ticket["code"] for ticket in tickets})
 
     def charges(self) -> list[Any]:
         return list(requests.get(f"{self.stripe_url}/charges").json()["data"])

@@ -14,7 +14,7 @@ from commands import run, running
 from debian_machine import PARTS, boot, find_package, install_packages, make_debian
 
 GUIDE = (ROOT / "Sources/Documentation/Operations/GoLive.md").read_text()
-APT, WRITE, INSTALL, CHECK = re.findall(r"(?s)```sh\n(.*?)```", GUIDE)
+APT, WRITE, INSTALL, CHECK, FOLLOW_FROM_AFAR = re.findall(r"(?s)```sh\n(.*?)```", GUIDE)
 ALL_IS_WELL = re.search(r"(?s)```text\n(.*?)```", GUIDE)[1]
 PURCHASE_SECONDS_MAX = 6
 AUTHORITIES = "etc/ssl/certs/ca-certificates.crt"

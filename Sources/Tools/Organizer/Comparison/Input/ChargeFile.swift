@@ -18,7 +18,8 @@ extension Charge {
             id: id, names: names, amount: amount, refunded: refunded, currency: charge.currency,
             isOurs: holdfastID != nil, chargedBack: charge.money("amount_lost") ?? 0)
         guard purpose == .repair else { return }
-        add(fromStripe: Purchase(reference: id) { charge["metadata"]?.id($0) })
+        let keys = charge["metadata"]?.members.map(\.key) ?? []
+        add(fromStripe: Purchase(reference: id, keys: keys) { charge["metadata"]?.id($0) })
         purchase?.isDisputed = chargedBack > 0 || charge["amount_withheld"] != nil
     }
 }

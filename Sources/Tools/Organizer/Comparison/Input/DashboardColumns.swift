@@ -69,7 +69,9 @@ struct DashboardColumns {
         where !choices.contains(where: names.contains) {
             throw Self.error(missing: choices[0], path)
         }
-        let hasMetadata = identifiesForeignCharges || names.contains(Self.key("seat_ids"))
+        let hasMetadata =
+            identifiesForeignCharges || names.contains(Self.key("seat_ids"))
+            || metadata.contains { $0.hasPrefix("pay_") }
         guard hasMetadata || hasOrders || purpose == .reconciliation else {
             throw CommandError(
                 "\(path) has no column \(Self.ourIDField) (metadata) or payment_id (metadata); "
@@ -123,7 +125,8 @@ struct DashboardColumns {
     private func addPurchase(of row: ChargeTable.Row, to charge: inout Charge) throws(CommandError)
     {
         let intent = row["paymentintent_id", "payment_intent_id"] ?? charge.id
-        var purchase = Charge.Purchase(reference: intent) { row[Self.key($0)] }
+        let keys = metadata.map { String($0.dropLast("_(metadata)".count)) }
+        var purchase = Charge.Purchase(reference: intent, keys: keys) { row[Self.key($0)] }
         purchase?.isUnderWay =
             words[row.status] == nil && Self.unpaidStatuses.contains(where: row.status.hasPrefix)
         purchase?.isDisputed = row["dispute_status"] != nil || row.status.contains("dispute")

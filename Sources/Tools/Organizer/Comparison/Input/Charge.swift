@@ -1,4 +1,5 @@
 import CommandSupport
+import HTTPProtocol
 import Primitives
 
 /// Money that a payment provider has taken, as its dashboard exports it.
@@ -19,21 +20,50 @@ struct Charge {
     struct Purchase: Equatable {
         /// The reference that the shop reports, which at Stripe is the PaymentIntent's id.
         let reference: String
-        let payment, event, user: String?
-        let seats: [String]
+        /// A basket has several.
+        let payments: [String]
+        let event, user: String?
+        /// A JSON array. The example shop of 0.7.0 has written the ids with spaces between them.
+        let seats: String?
         /// Whether the money has yet to arrive, as that of a direct debit.
         var isUnderWay = false
         /// Whether there is or was a dispute, whatever its outcome.
         var isDisputed = false
 
         /// Nil if the charge names neither a payment nor seats.
-        init?(reference: String, field: (String) -> String?) {
+        /// - Parameter keys: the names of the fields. A basket names its payments in this way.
+        init?(reference: String, keys: [String] = [], field: (String) -> String?) {
             self.reference = reference
-            payment = field("payment_id").flatMap { $0.hasPrefix("pay_") ? $0 : nil }
-            (event, user) = (field("event_id"), field("user_id"))
-            seats = field("seat_ids")?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
-            if payment == nil, seats.isEmpty { return nil }
+            payments = ([field("payment_id")].compactMap(\.self) + keys)
+                .filter { $0.hasPrefix("pay_") && ($0 == field("payment_id") || field($0) != nil) }
+            (event, user, seats) = (field("event_id"), field("user_id"), field("seat_ids"))
+            if payments.isEmpty, seats == nil { return nil }
         }
+
+        /// Nil unless the text names seats of the hall, in exactly one way.
+        func seats(in hall: Set<String>) -> [String]? {
+            guard let seats else { return nil }
+            if case .array(let list)? = try? JSONValue(parsing: Array(seats.utf8)) {
+                let ids = list.compactMap(\.text).filter(hall.contains)
+                return !ids.isEmpty && Set(ids).count == list.count ? ids : nil
+            }
+            let words = seats.split(separator: " ")
+            guard words.count <= Self.wordsMax else { return nil }
+            // The ways to read the first words, of which two are enough to give up.
+            var readings: [[[String]]] = [[[]]]
+            for end in words.indices {
+                let found = (0...end).flatMap { start -> [[String]] in
+                    guard !readings[start].isEmpty else { return [] }
+                    let seat = words[start...end].joined(separator: " ")
+                    return hall.contains(seat) ? readings[start].map { $0 + [seat] } : []
+                }
+                readings.append(Array(found.prefix(2)))
+            }
+            return !words.isEmpty && readings[words.count].count == 1
+                ? readings[words.count][0] : nil
+        }
+
+        private static let wordsMax = 500
     }
 
     /// The provider's id.
@@ -67,12 +97,13 @@ struct Charge {
 
     mutating func add(_ purchase: Purchase?) {
         self.purchase = purchase
-        if let payment = purchase?.payment { names.append(payment) }
+        names += purchase?.payments ?? []
     }
 
     /// Adds a purchase from Stripe's metadata, unless it is another shop's in the same account.
     mutating func add(fromStripe purchase: Purchase?) {
-        guard !isOurs, purchase?.payment != nil || purchase?.event?.hasPrefix("evt_") == true
+        guard !isOurs,
+            purchase?.payments.isEmpty == false || purchase?.event?.hasPrefix("evt_") == true
         else { return }
         isOurs = true
         add(purchase)
@@ -84,15 +115,5 @@ struct Charge {
         guard let reference, !names.contains(reference), let end = reference.firstIndex(of: "_")
         else { return false }
         return names.contains { $0.hasPrefix(reference[...end]) }
-    }
-
-    /// Removes a refund's row, and returns its amount or 0. The row may have the provider's id for
-    /// what the ledger knows by the shop's own key, so the amount identifies it too.
-    @discardableResult
-    mutating func removeRefund(_ reference: String, orOf amount: Int64) -> Int64 {
-        let index =
-            refunds.firstIndex { $0.reference == reference }
-            ?? refunds.firstIndex { $0.amount == amount }
-        return index.map { refunds.remove(at: $0).amount } ?? 0
     }
 }

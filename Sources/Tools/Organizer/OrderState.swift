@@ -1,15 +1,12 @@
 import CommandSupport
 import HTTPProtocol
-import Inventory
 import Primitives
 
 // The API's documents of orders, events, allotments and holds, decoded once. Commands that compare,
 // repair and import orders decide on these types. Amounts are in minor units, such as cents.
 
-/// An order, as a change or the cluster shows it.
-///
-/// It never changes. It is a class because a comparison copies each order many times, and copying a
-/// struct of this size takes most of a large repair's time.
+/// An order, as a change or the cluster shows it. It is a class because a repair copies each order
+/// many times.
 final class OrderState: Sendable {
     typealias Status = APIOrderStatus
 
@@ -18,6 +15,8 @@ final class OrderState: Sendable {
         let seat: String
         let amount: Int64?
         let ticketType: String?
+        var refunded: Int64 = 0
+        var category: String?
     }
 
     struct Payment {
@@ -29,7 +28,7 @@ final class OrderState: Sendable {
         let reference: String?
         let amount: Int64?
         let isPayLater: Bool
-        let createdAt: RecordedTime
+        let hasSucceeded: Bool
         let disputes: [Dispute]
     }
 
@@ -40,19 +39,14 @@ final class OrderState: Sendable {
         let isReissue: Bool
     }
 
-    /// A refund that is due and not yet paid. Its creditor is the person whom it is owed to.
+    /// A refund that is due and not yet paid.
     struct OpenRefund {
         let id: String
         let amount: Int64
-        let creditor: Holder
-        /// Whether staff have to pay it out, because the provider won't.
-        let isPayout: Bool
-        let needsReview: Bool
-        /// The reference of its pending payout.
-        let pendingAs: String?
-        /// Whether another event has the money, and the cluster has yet to make the refund due
-        /// there. That takes a few log entries.
-        let isInTransit: Bool
+        /// The name of the key that took the payment.
+        let seller: String?
+        /// Whether a payout is pending.
+        let isOnItsWay: Bool
     }
 
     let id: String
@@ -75,9 +69,10 @@ final class OrderState: Sendable {
     let payment: Payment?
     let exchange: Exchange?
     let openRefunds: [OpenRefund]
-    let createdAt: RecordedTime
-    /// Whether money was given back for a seat that the order still has.
-    let hasRebate: Bool
+    /// As the API shows them.
+    let tickets: [JSONValue]
+    /// The sum of its payments' payouts. Only `?expand=history` shows it.
+    let paidOut: Int64
 
     var user: String { holder.user }
     /// The seats that the buyer has, or is about to pay for.
@@ -87,7 +82,6 @@ final class OrderState: Sendable {
     var isPayLater: Bool { status == .pending && payment?.isPayLater == true }
     /// Whether a seller has yet to report its payment.
     var awaitsSeller: Bool { status == .pending && payment?.isExternal == true }
-    var hasRefundInTransit: Bool { openRefunds.contains(where: \.isInTransit) }
 
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
 
@@ -101,12 +95,13 @@ final class OrderState: Sendable {
         self.event = event
         self.amount = amount
         // Staff can cancel an order whose payment has failed. Late money for it has booked nothing.
-        let isUnsold = order["confirmed_at"] == .null && order["payment"]?.isExternal == true
+        let isUnsold = order["confirmed_at"] == .null
         self.status = status == .cancelled && isUnsold ? .failed : status
         hold = order["hold_id"]?.text ?? ""
         listedSeats = order.seatIDs
         fares = order.list("seats").map(Fare.init)
-        hasRebate = order.list("seats").contains { $0["refunded"] != nil }
+        tickets = order.list("tickets")
+        paidOut = order.list("payouts").sum { 0 &- ($0["amount"]?.integer ?? 0) }
         refunded = order.money("refunded")
         currency = order.currency
         holder = Holder(order)
@@ -125,26 +120,10 @@ final class OrderState: Sendable {
         self.exchange = exchange
         self.payments = payments
         openRefunds = order.list("open_refunds").map {
-            let wait = $0.decode("waits_for", as: RefundWait.self)
-            return OpenRefund(
+            OpenRefund(
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
-                creditor: Holder($0),
-                isPayout: wait == .payout || wait == .review || wait == .dispute && $0.isExternal,
-                needsReview: wait == .review, pendingAs: $0.id("payout_reference"),
-                isInTransit: $0["provider"]?.text == PaymentRow.moved && wait == .provider)
+                seller: $0.id("seller"), isOnItsWay: $0.id("payout_reference") != nil)
         }
-        let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
-        createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown
-    }
-
-    /// A copy of the order, with these three fields in place of its own.
-    init(_ order: OrderState, event: String, holder: Holder, metadata: JSONValue?) {
-        (self.event, self.holder, self.metadata) = (event, holder, metadata)
-        (id, hold, status, createdAt) = (order.id, order.hold, order.status, order.createdAt)
-        (listedSeats, fares, exchange) = (order.listedSeats, order.fares, order.exchange)
-        (amount, refunded, currency) = (order.amount, order.refunded, order.currency)
-        (payments, payment, openRefunds) = (order.payments, order.payment, order.openRefunds)
-        (reference, hasRebate) = (order.reference, order.hasRebate)
     }
 }
 
@@ -152,7 +131,18 @@ extension OrderState.Fare {
     fileprivate init(_ seat: JSONValue) {
         self.init(
             seat: seat["seat_id"]?.text ?? "", amount: seat.money("amount"),
-            ticketType: seat["ticket_type"]?.text)
+            ticketType: seat["ticket_type"]?.text, refunded: seat.money("refunded") ?? 0,
+            category: seat["category"]?.text)
+    }
+
+    /// An element of `seats` in `POST /events/{id}/orders`.
+    var json: JSONValue {
+        .fields([
+            "seat_id": .string(seat), "amount": amount.map(JSONValue.integer),
+            "ticket_type": ticketType.map(JSONValue.string),
+            "category": category.map(JSONValue.string),
+            "refunded": refunded > 0 ? .integer(refunded) : nil,
+        ])
     }
 }
 
@@ -163,7 +153,7 @@ extension OrderState.Payment {
             isExternal: payment.isExternal, method: payment.id("method").map(PaymentMethod.init),
             reference: payment.id("reference"),
             amount: payment.money("amount"), isPayLater: payment["reservation"] != nil,
-            createdAt: RecordedTime(payment["created_at"]?.text),
+            hasSucceeded: payment.paymentStatus ?? .succeeded == .succeeded,
             disputes: payment.list("disputes").compactMap(Dispute.init))
     }
 }
@@ -218,17 +208,6 @@ struct Holder {
         user = document["user_id"]?.text ?? ""
         details = document.value("holder").map(Details.init)
     }
-
-    /// Whether this is another user, or has other details. Missing details don't count as a
-    /// difference, because they may have been erased.
-    func differs(from known: Holder) -> Bool {
-        user != known.user || details != nil && details != known.details
-    }
-
-    /// Compares only the user and the name, because a corrected address is still the same person's.
-    func isSamePerson(as other: Holder) -> Bool {
-        user == other.user && (name == nil || other.name == nil || name == other.name)
-    }
 }
 
 /// A chargeback: the buyer has asked their bank to return a payment.
@@ -261,40 +240,14 @@ extension Dispute {
     }
 }
 
-/// An event, as a change or the cluster shows it.
+/// An event, as the cluster shows it.
 struct EventState {
-    /// The fields that `PATCH /events/{id}` can set again.
-    private static let settingNames = [
-        "name", "starts_at", "ends_at", "on_sale_at", "off_sale_at", "prices", "ticket_types",
-        "hold_ttl_seconds", "max_seats_per_user", "description", "image_url", "listed",
-        "price_categories",
-    ]
-
-    let id, name, venue, currency: String
-    let startsAt: RecordedTime
+    let id, name: String
     let status: APIEventStatus
-    let cancelAt: RecordedTime?
-    let ticketTypes: [String]
-    let holdSecondsMax: Int64?
-    let settings: [JSONValue.Member]
-    /// The venue's address and time zone, under the names that `PATCH /venues/{id}` takes.
-    let venueFields: [JSONValue.Member]
 
     init(_ event: JSONValue) {
-        func text(_ key: String) -> String { event[key]?.text ?? "" }
-        id = text("event_id")
-        name = text("name")
-        startsAt = RecordedTime(event["starts_at"]?.text)
-        venue = text("venue_id")
-        currency = text("currency")
-        status = APIEventStatus(text("status"))
-        cancelAt = event["cancel_at"]?.text.map(RecordedTime.init)
-        venueFields = JSONValue.members([
-            "address": event["venue_address"], "time_zone": event["time_zone"],
-        ])
-        ticketTypes = event.list("ticket_types").compactMap { $0["id"]?.text }
-        holdSecondsMax = event["hold_ttl_seconds"]?["max"]?.integer
-        settings = Self.settingNames.compactMap { key in event[key].map { .init(key, $0) } }
+        (id, name) = (event["event_id"]?.text ?? "", event["name"]?.text ?? "")
+        status = APIEventStatus(event["status"]?.text ?? "")
     }
 }
 
@@ -303,18 +256,15 @@ struct AllotmentState {
     let name: String
     /// The code that a buyer needs. Nil if the name is enough.
     let code: String?
-    let opensAt, closesAt: WallTime?
+    let closesAt: WallTime?
     let hasFreeSeats: Bool
-    /// Whether its seats go on general sale when it closes.
-    let goesPublic: Bool
 
     init?(_ allotment: JSONValue) {
         guard let name = allotment["allotment"]?.text else { return nil }
         self.name = name
         code = allotment["code"]?.text
-        (opensAt, closesAt) = (allotment.time("opens_at"), allotment.time("closes_at"))
+        closesAt = allotment.time("closes_at")
         hasFreeSeats = allotment["available"]?.integer ?? 0 > 0
-        goesPublic = allotment.value("then") != nil
     }
 
     /// Decodes the answer of `GET /events/{id}/allotments`.
@@ -331,9 +281,6 @@ struct OpenHold {
     let allotment: String?
     let seats: [String]
 
-    /// Whether the cluster has made the hold, to offer its seats to a buyer on the waiting list.
-    var isOffer: Bool { hasKey(withPrefix: "wish_") }
-
     func hasKey(withPrefix prefix: String) -> Bool { key?.hasPrefix(prefix) == true }
 
     /// Nil if the hold is booked or has ended.
@@ -343,19 +290,6 @@ struct OpenHold {
         key = hold["client_reservation_id"]?.text
         allotment = hold["allotment"]?.text
         seats = hold.seatIDs
-    }
-}
-
-/// The answer to a request for a hold.
-struct NewHold {
-    let id: String
-    let amount: Int64
-    let fares: [OrderState.Fare]
-
-    init(_ hold: JSONValue?) {
-        fares = hold?.list("seats").map(OrderState.Fare.init) ?? []
-        id = hold?["hold_id"]?.text ?? ""
-        amount = hold?["amount"]?.integer ?? 0
     }
 }
 

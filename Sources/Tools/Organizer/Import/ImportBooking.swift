@@ -1,0 +1,102 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+import Synchronization
+import SystemIO
+
+/// Books the orders of `holdfast order import`, up to a hundred with each request.
+///
+/// An import of several requests first blocks its seats, so that nobody buys them if it is
+/// interrupted. Booking a seat ends its block. Seats that the organizer had blocked get theirs
+/// again, so that they stay off sale if their order is cancelled.
+struct ImportBooking {
+    private struct Request: Sendable {
+        let line: Int
+        let orders: [JSONValue]
+        let seats: [String]
+    }
+
+    private let client: OrganizerClient
+    private let event: String
+    private let plan: ImportPlan
+    private let requests: [Request]
+
+    init(_ plan: ImportPlan, at event: String, sendsMail: Bool, _ client: OrganizerClient) {
+        (self.plan, self.event, self.client) = (plan, event, client)
+        let orders = plan.orders.map { ($0, $0.facts(at: event, sendsMail: sendsMail)) }
+        requests = OrganizerClient.batches(of: orders) { [$0.1] }.map { batch in
+            Request(
+                line: batch[0].0.line, orders: batch.map(\.1),
+                seats: batch.flatMap { $0.0.tickets.map(\.seat) })
+        }
+    }
+
+    func run(_ hall: HallSeats) throws {
+        if requests.count > 1 {
+            let free = requests.flatMap(\.seats).filter { hall.states[$0] == .available }
+            try client.setBlocks(free, at: event, ["blocked": .boolean(true)])
+        }
+        let progress = Progress(total: plan.orders.count)
+        defer { progress.finish() }
+        let run = Hex.encode(SecureRandom.bytes(count: 8))
+        _ = try client.inParallel(requests, threadsMax: 4) {
+            [event, blocked = plan.blockedSeats, unimported = plan.unimportedSeats]
+            request, client in
+            do {
+                _ = try client.book(request.orders, at: event, key: "import-\(run)-\(request.line)")
+            } catch {
+                throw CommandError("the orders from line \(request.line) on: \(error)")
+            }
+            try client.block(request.seats.filter(blocked.contains), at: event)
+            let returned = request.seats.filter(unimported.contains)
+            try client.setBlocks(
+                returned, at: event, ["blocked": .boolean(false), "include_taken": .boolean(true)])
+            progress.add(request.orders.count)
+        }
+    }
+}
+
+private final class Progress: Sendable {
+    private let total: Int
+    private let state = Mutex((booked: 0, reportedAt: SystemClock.monotonicNow()))
+
+    init(total: Int) { self.total = total }
+
+    func add(_ count: Int) {
+        let now = SystemClock.monotonicNow()
+        let isDue = state.withLock { state in
+            state.booked += count
+            guard state.reportedAt + .seconds(1) < now, state.booked < total else { return false }
+            state.reportedAt = now
+            return true
+        }
+        if isDue { finish() }
+    }
+
+    func finish() {
+        let booked = state.withLock { $0.booked }
+        if booked > 0 { writeToStandardError("booked \(booked) of \(total) orders\n") }
+    }
+}
+
+extension SoldOrder {
+    fileprivate func facts(at event: String, sendsMail: Bool) -> JSONValue {
+        let holder = JSONValue.members([
+            "name": name.map(JSONValue.string), "email": email.map(JSONValue.string),
+        ])
+        let metadata = metadata + (sendsMail ? [.init(ImportMark.mailKey, .string("true"))] : [])
+        let payment: JSONValue = .fields([
+            "method": .string(ImportMark.method), "reference": .string(paymentReference),
+            "amount": .integer(amount),
+        ])
+        let seats = tickets.map {
+            OrderState.Fare(seat: $0.seat, amount: $0.price, ticketType: $0.type)
+        }
+        return .fields([
+            "user_id": .string(user ?? placeholderUser(at: event)), "status": .string("confirmed"),
+            "seats": .array(seats.map(\.json)), "reference": .string(reference ?? number),
+            "holder": holder.isEmpty ? nil : .object(holder),
+            "metadata": metadata.isEmpty ? nil : .object(metadata), "payments": .array([payment]),
+        ])
+    }
+}
