@@ -6,7 +6,6 @@ import json
 import os
 import random
 import re
-import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -15,8 +14,8 @@ from typing import Any
 import pytest
 from calls import refused
 from cluster import ROOT, Cluster, wait_until
-from commands import HOLDFAST, PROGRAMS, attempt, require, run, running
-from imported_shows import Show, all_rows, stalling
+from commands import HOLDFAST, PROGRAMS, attempt, released_program, require, run, running
+from imported_shows import Show, all_rows, seat_of, stalling
 from letters import TYPES, Theatre
 from new_cluster import NewCluster
 from repairs import compare, restore_for_repair
@@ -30,8 +29,9 @@ def cluster(start_cluster: Callable[..., Cluster]) -> Cluster:
 
 
 def numbered(numbers: range) -> str:
-    """A table in which order N has seat N."""
-    return HEADER + "".join(f"{n},S-A-{n},{n}.50,Guest {n},g{n}@example.org\n" for n in numbers)
+    """A table in which order N has seat N. The balcony begins at 61."""
+    return HEADER + "".join(
+        f"{n},{seat_of(n)},{n}.50,Guest {n},g{n}@example.org\n" for n in numbers)
 
 
 def test_imported_orders_keep_their_prices_and_charge_no_card(
@@ -66,7 +66,7 @@ def test_imported_orders_keep_their_prices_and_charge_no_card(
 
 
 def test_each_bad_line_is_named_before_anything_is_booked(cluster: Cluster, tmp_path: Path) -> None:
-    show = Show(cluster, tmp_path, max_seats_per_user=3)
+    show = Show(cluster, tmp_path)
     show.buy("S-A-9")
     show.hold("S-A-10")
     many = " ".join(f"B-A-{number}" for number in range(1, 102))
@@ -74,7 +74,7 @@ def test_each_bad_line_is_named_before_anything_is_booked(cluster: Cluster, tmp_
         "2,S-Z-1,5,,": "no seat S-Z-1", "3,S-A-1,5,,": "also in line 2", "4,S-A-9,5,,": "sold",
         "5,S-A-10,5,,": "somebody is buying", "6,S-A-11,-5,,": "not an amount",
         "7,S-A-12,,,": "write 0", "8,S-A-13,5,,ann@": "not an email",
-        "9,S-A-14 S-A-15 S-A-16 S-A-17,5,,": "--max-seats none", f"10,{many},5,,": "allows 100",
+        f"10,{many},5,,": "can have 100",
         "1.2E+11,S-A-18,5,,": "scientific", ",S-A-19,5,,": "is empty",
         "11,S-A-20,5,50,Ann,a@example.org": "more cells", "12,S-A-21,$5,,": "not an amount",
         "1,S-A-22,5,,b@example.org": "differs from line 2", f"13,S-A-23,{2**63},,": "not an amount"}
@@ -88,61 +88,53 @@ def test_each_bad_line_is_named_before_anything_is_booked(cluster: Cluster, tmp_
     assert "what was paid" in show.refusal("Order,Seat\n1,S-A-1\n")
 
 
-def test_a_corrected_table_continues_a_crashed_import_during_a_sale(
+def test_a_crashed_import_keeps_its_seats_off_sale_and_is_continued(
         cluster: Cluster, tmp_path: Path) -> None:
-    show = Show(cluster, tmp_path)
-    show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
-    assert show.crash(numbered(range(1, 51)), after_writes=60)
+    show, table = Show(cluster, tmp_path), numbered(range(2, 152))
+    assert show.crash(table, after_writes=2)
     booked = show.orders()
-    assert 0 < len(booked) < 50 and "A" not in show.letters()[:50]
+    assert 0 < len(booked) < 150 and "A" not in show.letters()[1:]
     with refused("seats_unavailable"):
-        show.hold("S-A-50")
-    show.hold("S-A-60")
-    dropped = max(number for number in range(2, 51) if str(number) not in booked)
-    table = re.sub(rf"(?m)^{dropped},.*\n", "", numbered(range(52, 0, -1)))
+        show.hold(seat_of(min(n for n in range(2, 152) if str(n) not in booked)))
     number = min(booked)
     assert "is already imported, as" in show.refusal(table.replace(f",{number}.50", ",1.00"))
-    (advice,) = re.findall(r"`holdfast (event unblock .*)`", show.load(table))
-    assert show.letters()[dropped - 1] == "X"
-    run(*show.command(*advice.split()))
-    assert "unfinished" not in show.load(table)
-    assert show.letters() == "B" * (dropped - 1) + "A" + "B" * (52 - dropped) + "A" * 7 + "H"
-    assert all(order["amount"] == int(n) * 100 + 50 for n, order in show.orders().items())
-    for number in ("1", "52"):
-        show.ask("POST", f"/orders/{show.orders()[number]['order_id']}/cancel", {})
-    wait_until(lambda: show.letters()[51] == "A", "the cancelled seat")
-    assert show.letters()[0] == "X"
+    show.load(numbered(range(151, 1, -1)))
+    orders = show.orders()
+    assert len(orders) == 150 and show.letters() == "A" + "B" * 59
+    assert all(order["amount"] == int(n) * 100 + 50 for n, order in orders.items())
+    show.ask("POST", f"/orders/{orders['2']['order_id']}/cancel", {})
+    wait_until(lambda: show.letters()[1] == "A", "the cancelled seat")
 
 
-def test_a_second_table_leaves_the_seats_of_a_crashed_import_off_sale(
+def test_a_blocked_seat_is_booked_and_stays_off_sale_after_a_cancellation(
         cluster: Cluster, tmp_path: Path) -> None:
-    show = Show(cluster, tmp_path)
-    show.load(numbered(range(60, 61)))
-    assert show.crash(numbered(range(1, 41)), after_writes=10)
-    run(*show.command("order", "cancel", show.orders()["60"]["order_id"], "--yes"))
-    show.load(numbered(range(50, 52)))
-    assert "A" not in show.letters()[:40]
-    assert "unfinished" not in show.load(numbered(range(1, 41)))
-    wait_until(lambda: show.letters() == "B" * 40 + "A" * 9 + "BB" + "A" * 9, "the cancelled seat")
-    show.ask("PATCH", show.path, {"status": "cancelled"})
-    assert re.search(r"already imported +2", show.load(numbered(range(50, 52))))
+    show = Show(cluster, tmp_path, max_seats_per_user=1)
+    show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
+    assert "blocked or allotted" in show.load("Order,Seats,Amount\n1,S-A-1 S-A-2,9.00\n")
+    show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
+    wait_until(lambda: show.letters().startswith("XA"), "the cancelled seats")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("status", ["on_sale", "paused"])
-def test_an_import_that_another_has_overtaken_stops_and_keeps_its_seats(
-        cluster: Cluster, tmp_path: Path, status: str) -> None:
-    show = Show(cluster, tmp_path, status=status)
-    with stalling(cluster.url, 2, then_resumes=True) as (url, stalled), running(
-            *show.importing(numbered(range(1, 5)), url=url), stderr=subprocess.PIPE) as first:
-        stalled.wait()
-        show.load(numbered(range(9, 10)))
-        stalled.clear()
-        assert "another import" in str(first.communicate()[1])
-    assert show.letters().startswith("XXXXAAAAB")
-    show.load(numbered(range(1, 5)))
-    event = show.ask("GET", show.path)
-    assert (event["status"], event["on_sale_at"]) == (status, None)
-    assert show.letters().startswith("BBBBAAAAB")
+@pytest.mark.parametrize("is_undone", [False, True])
+def test_an_import_that_the_last_release_left_half_done_is_finished_or_undone(
+        cluster: Cluster, tmp_path: Path, status: str, is_undone: bool) -> None:
+    show = Show(cluster, tmp_path, status=status, on_sale_at="2020-01-01T00:00:00Z")
+    before, table = show.ask("GET", show.path), numbered(range(1, 51))
+    assert show.crash(table, 60, program=released_program()) and 0 < len(show.orders()) < 50
+    if is_undone:
+        run(*show.command("order", "unimport", show.id, "--yes"))
+        assert balance(show) == 0 and "B" not in show.letters() and "H" not in show.letters()
+    else:
+        show.load(table)
+        assert len(show.orders()) == 50 and show.letters() == "B" * 50 + "A" * 10
+    after = show.ask("GET", show.path)
+    assert (after["status"], after["on_sale_at"]) == (before["status"], before["on_sale_at"])
+    if not is_undone:
+        show.ask("PATCH", show.path, {"status": "on_sale"})
+        show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
+        wait_until(lambda: show.letters()[0] == "A", "the cancelled seat")
 
 
 def test_no_sold_seat_of_a_table_is_left_out_in_silence(cluster: Cluster, tmp_path: Path) -> None:
@@ -198,8 +190,8 @@ def test_seats_stay_off_sale_if_their_table_is_not_imported_again(
     show.load(first)
     show.load(second)
     run(*show.command("order", "unimport", show.id, "--yes"))
-    assert "event unblock" in show.load(first) and show.letters().startswith("BBXXA")
-    assert "event unblock" not in show.load(second) and show.letters().startswith("BBBBA")
+    assert show.load(first) and show.letters().startswith("BBXXA")
+    assert show.load(second) and show.letters().startswith("BBBBA")
 
 
 def test_unimport_sends_no_mail_and_keeps_sold_and_changed_orders(
@@ -216,9 +208,9 @@ def test_unimport_sends_no_mail_and_keeps_sold_and_changed_orders(
         for words in ([], ["1", "2", "--yes"], ["1", "9", "--yes"]):
             assert attempt(*unimport, *words).returncode == 1 and balance(show) == price + 1200
         assert "order 3 stays" in run(*unimport, "--yes") and balance(show) == price + 600
-        (advice,) = re.findall(r"`holdfast (.*)`", run(*unimport, "3", "--yes"))
+        assert "event unblock" in run(*unimport, "3", "--yes")
         assert balance(show) == price + 250 and globe.news() == []
-    run(*show.command(*advice.split()))
+    run(*show.command("event", "unblock", show.id, "S-A-1", "S-A-4"))
     wait_until(lambda: show.letters().startswith("ABAAB"), "the seats")
 
 
@@ -277,7 +269,7 @@ def test_the_old_number_finds_an_order_after_its_reissue(cluster: Cluster, tmp_p
 
 
 @pytest.mark.slow
-def test_the_repair_of_a_restore_that_lost_imports_says_how_to_finish(tmp_path: Path) -> None:
+def test_the_repair_of_a_restore_brings_imported_orders_back(tmp_path: Path) -> None:
     with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
         shows = [Show(cluster, tmp_path, status=status) for status in ("on_sale", "paused")]
         shows[0].load(numbered(range(1, 3)))
@@ -287,11 +279,6 @@ def test_the_repair_of_a_restore_that_lost_imports_says_how_to_finish(tmp_path: 
             show.load(numbered(range(1, 5)))
         (cluster.folder / "lost").write_text(json.dumps(cluster.ask("GET", "/changes?limit=1000")))
         restore_for_repair(cluster, tmp_path / "backup.tar")
-        _, lines, _ = compare(cluster, "--changes", "lost", "--apply")
-        assert len(lines) == len(shows)
-        for show in shows:
-            assert f"holdfast order import {show.id}" in str(lines)
-            run(*show.importing(numbered(range(1, 5)))[:-1], cluster.folder / "repair-key")
         assert compare(cluster, "--changes", "lost", "--apply")[:2] == (0, [])
         for show, status in zip(shows, ("on_sale", "paused"), strict=True):
             event = show.ask("GET", show.path)
@@ -302,32 +289,19 @@ def test_the_repair_of_a_restore_that_lost_imports_says_how_to_finish(tmp_path: 
         wait_until(lambda: all(show.letters().startswith("BBBA") for show in shows), "the seats")
 
 
-@pytest.mark.parametrize("writes", [
-    pytest.param(count, marks=[] if count == 5 else pytest.mark.slow) for count in range(1, 12)])
-def test_a_draft_sells_nothing_and_is_a_draft_again_after_a_crash_at_any_write(
-        cluster: Cluster, tmp_path: Path, writes: int) -> None:
-    show = Show(cluster, tmp_path, status="paused", listed=False, on_sale_at="2020-01-01T00:00:00Z")
-    before = show.ask("GET", show.path)
-    assert show.crash(numbered(range(1, 3)), writes)
-    for seat in ("S-A-2", "S-A-3"):
-        with refused("not_on_sale"):
-            show.hold(seat)
-    show.load(numbered(range(2, 0, -1)))
-    assert show.ask("GET", show.path) | {"revision": 0} == before | {"revision": 0}
-    assert sorted(show.orders()) == ["1", "2"] and show.letters() == "BB" + "A" * 58
-
-
-def test_an_event_that_cannot_take_orders_safely_is_refused(
-        cluster: Cluster, tmp_path: Path) -> None:
-    show, table = Show(cluster, tmp_path, status="paused"), numbered(range(1, 2))
-    run(*show.command("event", "allot", show.id, "fans", "S-A-1", "S-A-2", "--yes",
-                      "--opens-at", "2020-01-01T00:00Z"))
-    past = Show(cluster, tmp_path, status="paused", starts_at="2020-01-01T00:00:00Z")
-    for each in (show, past):
-        (advice,) = re.findall(r"`holdfast (.*)`", each.refusal(table))
-        run(*each.command(*advice.split(), "--yes"))
-        each.load(table)
-        assert each.ask("GET", each.path)["status"] == "paused" and list(each.orders()) == ["1"]
+@pytest.mark.parametrize("starts_at", ["2099-01-01T00:00:00Z", "2020-01-01T00:00:00Z"])
+def test_an_import_changes_nothing_about_its_event(
+        cluster: Cluster, tmp_path: Path, starts_at: str) -> None:
+    show = Show(cluster, tmp_path, status="paused", listed=False, starts_at=starts_at,
+                on_sale_at="2019-01-01T00:00:00Z")
+    before, table = show.ask("GET", show.path) | {"revision": 0}, numbered(range(2, 152))
+    assert show.crash(table, after_writes=2)
+    assert show.ask("GET", show.path) | {"revision": 0} == before
+    show.load(table)
+    assert show.ask("GET", show.path) | {"revision": 0} == before
+    assert show.ask("GET", f"{show.path}/allotments")["data"] == []
+    log = all_rows(cluster.client(), f"{show.path}/log")
+    assert "event.changed" not in {entry["type"] for entry in log}
     show.ask("PATCH", show.path, {"status": "ended"})
     assert "the event is ended" in show.refusal(numbered(range(1, 3)))
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from cluster import Cluster
 from commands import attempt, run, running
-from imported_shows import Show
+from imported_shows import Show, seat_of
 
 NIGHTS = ("Order,Seats,Amount,Night\n1,S-A-1 S-A-2,90.00,Thu\n2,S-A-3,40.00,Wed\n"
           "3,S-A-4,45.00,Thu\n")
@@ -120,18 +120,18 @@ def test_an_import_asks_nothing_after_these_options(show: Show, flags: tuple[str
 
 def test_the_same_figures_hold_after_a_crash_a_repetition_and_an_unimport(show: Show) -> None:
     table = "Order,Seat,Price,Night\n" + "".join(
-        f"{n},S-A-{n},10,{'Wed' if n > 40 else 'Thu'}\n" for n in range(1, 43))
-    flags = ("--skip", "Night=Wed", "--expect-seats", "40", "--expect-total", "400")
-    assert show.crash(table, 60, *flags) and 0 < len(show.orders()) < 40
+        f"{n},{seat_of(n)},10,{'Wed' if n > 140 else 'Thu'}\n" for n in range(1, 143))
+    flags = ("--skip", "Night=Wed", "--expect-seats", "140", "--expect-total", "1400")
+    assert show.crash(table, 2, *flags) and 0 < len(show.orders()) < 140
     with at_terminal(show.asking(table, *flags[:2])) as (screen, _):
-        assert "40 seats for 400.00 EUR, including orders that are already imported" in screen
+        assert "140 seats for 1400.00 EUR, including orders that are already imported" in screen
     show.load(table, *flags)
     show.load(table)
     for advice in re.findall(r"`holdfast (order unimport .*?)`", show.load(table, *flags)):
         run(*show.command(*advice.split(), "--yes"))
-    assert re.search(r"already imported +40", show.load(table, *flags))
+    assert re.search(r"already imported +140", show.load(table, *flags))
     assert sum(order["status"] == "confirmed" for order in show.ask(
-        "GET", f"{show.path}/orders?consistency=linearizable")["data"]) == 40
+        "GET", f"{show.path}/orders?consistency=linearizable")["data"]) == 140
 
 
 HEADERS = ["Remark", "Paid", "Event", "Ticket status", "Date", "Refund", "Guests", "Old seat",

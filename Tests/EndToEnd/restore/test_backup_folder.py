@@ -176,14 +176,14 @@ def test_a_restore_lists_seats_buyers_erasures_and_keys_for_the_comparison(shop,
     add_file(shop, folder, 0)
     output = restore_cluster(shop, folder, "--before", kept + 1)
     assert f"order.confirmed  {lost}  bob  Bob  bob@example.org  S-A-701" in output
-    assert f"DELETE /keys/{key}" in output and "DELETE /users/eve/personal-data" in output
+    assert re.search("lost phone.*stays revoked", output) and re.search("eve.*stays erased", output)
     shop.await_ready(1)
     charges = shop.folder / "charges.json"
     charges.write_text(json.dumps(shop.provider.call("GET", "/charges").json))
     changes = re.search(r"--changes (\S+)", output)[1]
     access = ["--url", shop.nodes[0], "--key-file", shop.folder / "admin-key"]
     compared = run(HOLDFAST, "order", "compare", charges, "--changes", changes, *access)
-    assert re.search(r"bob .*S-A-701 .*honour", compared)
+    assert re.search(r"lost .*bob .*S-A-701", compared)
 
 
 def test_a_restore_never_suggests_deleting_data(shop, folder):

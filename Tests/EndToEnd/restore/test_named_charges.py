@@ -121,7 +121,7 @@ def test_a_charge_without_seats_is_listed_with_its_reference(tmp_path: Path) -> 
         site.back_up()
         site.pay(sale.check_out("ann", 1))
         site.restore()
-        export.write_text(export_as("dashboard", site).replace("S-A-1", ""))
+        export.write_text(export_as("dashboard", site).replace('"[""S-A-1""]"', ""))
         done = site.holdfast("order", "compare", export, key_file=tmp_path / "repair-key")
         (intent,) = site.stripe_list("payment_intents")
         assert f"not_restored  {intent['id']}" in done.stdout and "ask the buyer" in done.stdout

@@ -6,6 +6,7 @@ import subprocess
 
 import pytest
 from backups import await_backup, following, restore, restore_cluster
+from calls import refused
 from cluster import Cluster
 from commands import HOLDFAST
 from repairs import SEATS, Shop, compare, is_locked, restore_for_repair
@@ -16,7 +17,7 @@ FACTS = ["order_id", "hold_id", "user_id", "holder", "status", "seats", "tickets
 
 @pytest.fixture
 def shop(tmp_path):
-    with Cluster(tmp_path / "cluster", size=1) as cluster:
+    with Cluster(tmp_path / "cluster", node_count=1) as cluster:
         yield Shop(cluster)
 
 
@@ -50,9 +51,9 @@ def test_lost_orders_keep_their_links_payments_and_tickets(tmp_path):
             cluster.await_ready(number)
         assert (facts(shop), shop.ledger(), shop.owed()) == (before, ledger, [])
         ticket = resold["tickets"][0]["code"]
-        scan = [cluster.client().call("POST", f"/events/{show}/admissions", {"code": ticket}).status
-                for _ in range(2)]
-        assert scan == [200, 409]
+        shop.ask("POST", f"/events/{show}/admissions", {"code": ticket})
+        with refused("already_admitted"):
+            shop.ask("POST", f"/events/{show}/admissions", {"code": ticket})
         found = shop.ask("GET", f"/orders/search?q={ticket}")["data"]
         assert [order["order_id"] for order in found] == [resold["order_id"]]
         # The shop's own key sees the refund, and the provider makes that of a card by itself.
@@ -82,7 +83,8 @@ def test_each_result_has_a_line_and_the_lock_stays_until_it_is_to_end(shop):
     assert [shop.ask("GET", f"/events/{one}")["status"] for one in shop.shows] == [
         "on_sale", "paused"]
     body = {"client_reservation_id": "h", "user_id": "eve", "seat_ids": SEATS[:1]}
-    assert shop.seller.call("POST", f"/events/{show}/reservations", body).status == 409
+    with refused("seats_unavailable"):
+        shop.seller.call("POST", f"/events/{show}/reservations", body)
 
 
 def test_a_single_node_is_locked_without_any_option(shop):
@@ -97,11 +99,11 @@ def test_a_restore_refuses_what_could_not_be_repaired(tmp_path):
     with Cluster(tmp_path / "cluster") as cluster:
         shop = Shop(cluster)
         shop.back_up()
-        refused = restore(cluster, shop.backup, locked=True)[1]
-        assert refused.returncode == 2 and "add --repair FILE" in refused.stderr
+        done = restore(cluster, shop.backup, locked=True)[1]
+        assert done.returncode == 2 and "add --repair FILE" in done.stdout
         config = cluster.folder / "node-1/config.json"
         config.write_text(config.read_text().replace("{", '{"feature_level_max": 15,', 1))
-        assert "remove feature_level_max" in restore(cluster, shop.backup)[1].stderr
+        assert "remove feature_level_max" in restore(cluster, shop.backup)[1].stdout
 
 
 def test_the_printed_command_leaves_the_mistake_out_and_removals_stay(shop):
@@ -126,7 +128,8 @@ def test_the_printed_command_leaves_the_mistake_out_and_removals_stay(shop):
     orders = [shop.read(order) for order in (victim, later, erased, forgotten)]
     assert [(order["status"], "holder" in order) for order in orders] == [
         ("confirmed", True), ("confirmed", True), ("confirmed", False), ("confirmed", False)]
-    assert cluster.client(stolen["key"]).call("GET", "/ledger").status == 401
+    with refused("unauthenticated"):
+        cluster.client(stolen["key"]).call("GET", "/ledger")
 
 
 @pytest.mark.parametrize("distance", [30, 900])
@@ -135,13 +138,13 @@ def test_a_log_with_a_flipped_bit_is_never_called_complete(shop, distance):
         shop.buy(seat)
     shop.cluster.do("kill", "1")
     node = shop.cluster.folder / "node-1"
-    log = max(path for path in (node / "wal").iterdir() if path.stat().st_size > 16_384)
+    log = max((node / "wal").glob("*.wal"))
     content = bytearray(log.read_bytes())
     content[len(content.rstrip(b"\0")) - distance] ^= 1
     log.write_bytes(content)
 
     done = restore(shop.cluster, node, "--open")[1]
-    assert "the source is damaged" in done.stderr and "MISSING" in done.stderr
+    assert "the source is damaged" in done.stdout and "MISSING" in done.stdout
     assert "all data" not in done.stdout and "Sales are paused" in done.stdout
 
 

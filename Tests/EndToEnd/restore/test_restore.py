@@ -102,7 +102,7 @@ def test_a_lost_site_loses_no_order_that_the_folder_had_caught_up_with(shop, tmp
     tickets = shop.ask("GET", f"/orders/{first}")
     with following(shop, folder):
         await_backup(shop, folder)
-    assert f"holdfast event resume {shop.event} " in restore_cluster(shop, folder)
+    assert "holdfast order compare " in restore_cluster(shop, folder)
     assert all(has_order(shop, order) for order in orders)
     assert shop.ask("GET", f"/orders/{first}") == tickets
     assert shop.ask("GET", f"/events/{shop.event}")["status"] == "paused"

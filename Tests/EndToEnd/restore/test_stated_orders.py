@@ -45,7 +45,7 @@ def restated(shown, **fields):
 
 def test_pauses_limits_and_blocks_do_not_apply_and_a_key_books_once(cluster, show):
     cluster.ask("PATCH", f"/events/{show}", {"status": "paused"})
-    cluster.ask("POST", f"/events/{show}/blocks", {"seat_ids": SEATS[:1]})
+    cluster.ask("POST", f"/events/{show}/blocks", {"seat_ids": SEATS[:1], "blocked": True})
     first, again = (book(cluster, show, order(*SEATS[:3]), key="a") for _ in range(2))
     assert (first.status, again.json) == (200, first.json)
     assert first.json["data"][0]["seat_ids"] == SEATS[:3]

@@ -4,8 +4,10 @@ The test decides when Stripe's notices arrive, when the job runs, and how much t
 """
 
 import contextlib
+import csv
 import hashlib
 import hmac
+import io
 import json
 import os
 import re
@@ -52,7 +54,8 @@ def stripes_export(url):
         rows.append([one["payment_id"].replace("pi_", "ch_"), *sums, one["currency"].lower(),
                      "Paid", one["payment_id"], "",
                      *(one["metadata"].get(key, "") for key in keys)])
-    return "".join(",".join(row) + "\n" for row in rows)
+    csv.writer(text := io.StringIO(), lineterminator="\n").writerows(rows)
+    return text.getvalue()
 
 
 def fields_of(page):

@@ -21,6 +21,10 @@ HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, 
         {"id": "PIT", "name": "Pit", "standing": 5}]
 
 
+def seat_of(number: int) -> str:
+    return f"S-A-{number}" if number <= 60 else f"B-A-{number - 60}"
+
+
 def all_rows(client: Client, path: str) -> list[Json]:
     page = client.call("GET", path).json
     found: list[Json] = page["data"]
@@ -83,23 +87,19 @@ class Show:
         return self.ask("POST", f"/reservations/{hold['hold_id']}/commit",
                         {"payment_token": "tok_visa"})
 
-    def crash(self, table: str, after_writes: int, *flags: str) -> bool:
+    def crash(self, table: str, after_writes: int, *flags: str, program: object = HOLDFAST) -> bool:
         """Kills an import once so many writes have arrived. False if it needed fewer."""
         with stalling(self.cluster.url, after_writes) as (url, stalled), running(
-                *self.importing(table, *flags, url=url), stderr=subprocess.DEVNULL) as process:
+                program, *self.importing(table, *flags, url=url)[1:],
+                stderr=subprocess.DEVNULL) as process:
             wait_until(lambda: stalled.is_set() or process.poll() is not None, "the import")
             assert stalled.is_set() or process.returncode == 0
             return stalled.is_set()
 
 
 @contextlib.contextmanager
-def stalling(
-        node: str, writes: int, then_resumes: bool = False
-) -> Iterator[tuple[str, threading.Event]]:
-    """A proxy that passes on so many writes, and withholds the answer to the last one.
-
-    With `then_resumes`, it answers and goes on once the caller has cleared the event.
-    """
+def stalling(node: str, writes: int) -> Iterator[tuple[str, threading.Event]]:
+    """A proxy that passes on so many writes, and withholds the answer to the last one."""
     lock, stalled, ended = threading.Lock(), threading.Event(), threading.Event()
 
     class Handler(BaseHTTPRequestHandler):
@@ -117,10 +117,6 @@ def stalling(
                     with answer:
                         content = answer.read()
                     writes -= self.command != "GET"
-                    if then_resumes and not writes:
-                        writes = -1
-                        stalled.set()
-                        wait_until(lambda: not stalled.is_set(), "the caller")
                     if writes:
                         self.send_response(answer.status)
                         self.send_header("Content-Length", str(len(content)))
