@@ -117,11 +117,11 @@ extension WriteOperation {
 extension Command {
     /// The command without the parts that the leader chooses.
     fileprivate var comparable: Command {
-        // A season's dispute is spread over its payments, whichever of them the call has named.
+        // A season's dispute is spread over its payments, so each command has only a share of it.
         if case .shard(_, .observeDispute(var report)) = self,
             report.dispute.reference == SeasonShop.dispute
         {
-            report.payment = .blank
+            (report.payment, report.dispute.amount) = (.blank, 0)
             return .shard(.system, .observeDispute(report))
         }
         if case .shard(let shard, .cancelOrder(var cancellation)) = self {
