@@ -260,6 +260,8 @@ import TestSupport
             // A wrong clock barred the only node that knew of a new voter, and a late node
             // acknowledged a compacted entry that the cluster had lost.
             "81004508", "81004545",
+            // A share of a season's dispute was taken for another call's report.
+            "2786",
             // The simulator destroyed two disks of three.
             "81007079",
             // The checks forgot the replay window, and a refund for a purged order.
