@@ -342,6 +342,7 @@ extension Outcome {
             replay == .first ? "payment \(payment.status)" : "payment \(payment.status) again"
         case .order(let order, let replay):
             replay == .first ? "order \(order.status)" : "order \(order.status) again"
+        case .orders(let orders, _): "\(orders.count) orders"
         case .feature(let outcome): outcome.tag
         case .refused(let refusal): "refused \(refusal.tag)"
         }
@@ -401,6 +402,7 @@ extension Refusal {
         case .optionRefused(let error): "wish \(error)"
         case .fareInvalid(let error): "fare \(error)"
         case .orderReplaced: "order replaced"
+        case .factsRefused: "facts refused"
         case .refundDiffers(let amount): "refund was \(amount)"
         case .refundTooHigh(let max): "refund above \(max)"
         }

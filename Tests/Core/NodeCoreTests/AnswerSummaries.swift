@@ -68,6 +68,7 @@ extension Outcome {
         case .payment(let payment, _): "payment \(payment.status)"
         case .order(let order, .first): "order \(order.status)"
         case .order(let order, .replayed): "order \(order.status) again"
+        case .orders(let orders, _): "\(orders.count) orders"
         case .feature(let outcome): outcome.summary
         case .refused(let refusal): refusal.summary
         }
@@ -91,6 +92,7 @@ extension Refusal {
         case .limitExceeded: "limit exceeded"
         case .fareInvalid: "fare invalid"
         case .orderReplaced: "order replaced"
+        case .factsRefused: "facts refused"
         case .refundDiffers: "refund differs"
         case .refundTooHigh: "refund too high"
         case .ttlOutOfRange: "ttl out of range"

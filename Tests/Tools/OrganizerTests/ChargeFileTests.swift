@@ -71,7 +71,8 @@ struct ChargeFileTests {
             """)
         let purchases = file.charges.compactMap(\.purchase)
         #expect(purchases.map(\.reference) == ["pi_1", "pi_2", "pi_3"] && file.foreignCount == 1)
-        #expect(purchases.map(\.seats) == [["A-1", "A-2"], [], ["A-3"]])
+        let hall: Set = ["A-1", "A-2", "A-3"]
+        #expect(purchases.map { $0.seats(in: hall) } == [["A-1", "A-2"], nil, ["A-3"]])
         #expect(purchases.map(\.isDisputed) == [false, true, false])
         #expect(purchases.map(\.isUnderWay) == [false, false, true])
     }
@@ -85,7 +86,7 @@ struct ChargeFileTests {
             re_1,40,EUR,tr_1,,,,
             """, for: purpose)
         #expect(file.charges.map(\.net) == [4_000])
-        #expect(file.charges[0].purchase?.seats == (purpose == .repair ? ["A-1", "A-2"] : nil))
+        #expect(file.charges[0].purchase?.seats == (purpose == .repair ? "A-1 A-2" : nil))
     }
 
     /// The notes, if present, identify our payment.

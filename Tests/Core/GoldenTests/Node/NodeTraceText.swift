@@ -120,6 +120,7 @@ extension Outcome {
                 "\(order.status.traceText)\(replay.traceText)",
                 "order \(order.id.number)\(order.seats.names)"
             )
+        case .orders(let orders, _): ("orders", "\(orders.count)")
         case .feature(let outcome): ("\(outcome)", "")
         case .refused(let refusal): ("refused", refusal.traceText)
         }
@@ -179,6 +180,7 @@ extension Refusal {
         case .tooFewSeats: "too few seats"
         case .fareInvalid: "fare invalid"
         case .orderReplaced: "order replaced"
+        case .factsRefused: "facts refused"
         case .refundDiffers: "refund differs"
         case .refundTooHigh: "refund too high"
         case .optionRefused(let fault): "wish: \(fault)"
