@@ -70,3 +70,11 @@ import Testing
     }
     #expect(counts.allSatisfy { 60...140 ~= $0 })
 }
+
+@Test func idsOfOneSecondBeginAlikeAndKeep116RandomBits() {
+    let (first, last) = (WallTime(1_800_000_000_000), WallTime(1_800_000_000_999))
+    let (low, high) = (UInt128.min.sorting(at: first), UInt128.max.sorting(at: last))
+    #expect(low ^ high == UInt128.max >> 12)
+    #expect(UInt128.min.sorting(at: WallTime(last.rawValue + 1)) > high)
+    #expect(UInt128.max.sorting(near: low) == high)
+}

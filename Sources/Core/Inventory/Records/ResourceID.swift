@@ -76,7 +76,7 @@ extension ResourceID {
 
     /// The beginning of `text`, for logs. It is enough to find the row in the node's files, or with
     /// `grep` in the output of `holdfast log dump`, but useless to a client. Anyone who knows a
-    /// hold's or order's full id may act on it, so this leaves out 84 of its 128 random bits.
+    /// hold's or order's full id may act on it, so this leaves out 84 of its random bits.
     package var redactedText: String { String(text.prefix(Kind.prefix.utf8CodeUnitCount + 12)) }
 
     /// Appends the bytes of `text`.
@@ -172,6 +172,22 @@ extension ResourceID: Comparable {
     package static func < (a: Self, b: Self) -> Bool {
         if a.group != b.group { return a.group.rawValue < b.group.rawValue }
         return a.shard == b.shard ? a.bits < b.bits : a.shard < b.shard
+    }
+}
+
+extension UInt128 {
+    /// These random bits, with the first twelve of `other`. That leaves 116 of them.
+    ///
+    /// The files index orders and payments by their ids. If those were all random, each sale would
+    /// rewrite a page of each index, once the index has more pages than a batch has sales. Ids
+    /// that begin alike share their pages. More bits would make two orders' numbers meet too often.
+    package func sorting(near other: UInt128) -> UInt128 {
+        self & (.max >> 12) | other & ~(.max >> 12)
+    }
+
+    /// The same for all ids of one second. The beginning repeats every 68 minutes.
+    package func sorting(at time: WallTime) -> UInt128 {
+        sorting(near: UInt128(truncatingIfNeeded: time.rawValue / 1_000) &<< 116)
     }
 }
 

@@ -138,7 +138,7 @@ extension Request {
         let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
         let form = try purchase.form(of: incoming)
-        let (paymentBits, orderBits) = (random(), random())
+        let (paymentBits, orderBits) = (random().sorting(at: now), random().sorting(at: now))
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(
                 hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,

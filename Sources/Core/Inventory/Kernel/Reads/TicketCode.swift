@@ -122,7 +122,7 @@ extension KernelView {
 }
 
 /// A name for an order that people can read out, such as `46DS-9KQ2`: characters 5 to 12 of its id.
-/// That leaves 88 bits of the id secret.
+/// That leaves 84 random bits of the id secret.
 package struct OrderNumber: Hashable, Sendable {
     private let bits: UInt128
 

@@ -96,7 +96,7 @@ package struct StatedOrder: Hashable, Sendable {
     /// Bits for an id that belongs to the order, and that its caller hasn't named. They are as
     /// secret as the order's id.
     package static func bits(for purpose: String, of order: OrderID) -> UInt128 {
-        KeyDigest.of(.statedOrder, order.text, purpose)
+        KeyDigest.of(.statedOrder, order.text, purpose).sorting(near: order.bits)
     }
 }
 
