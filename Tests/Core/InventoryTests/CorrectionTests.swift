@@ -1,6 +1,7 @@
-import Inventory
 import Primitives
 import Testing
+
+@testable import Inventory
 
 /// An order of seats 0 and 1, which cost 500 each.
 struct CorrectionTests {
@@ -46,6 +47,19 @@ struct CorrectionTests {
         #expect(world.cancel(order, seats: [0]).order?.refunded == 602)
         #expect(world.cancel(order).order?.refunded == 1_000)
         try world.expectSameAfterRestart()
+    }
+
+    @Test mutating func moneyOfAnOftenReissuedOrderIsFoundWithoutItsOtherIssues() throws {
+        var newest = order
+        for _ in 0..<50 { newest = try #require(reissue(newest).order).id }
+        let payers = world.inventory.read(newest.shard) { [newest] shard in
+            shard.orderIndex(newest).map {
+                shard.payers(ofOrder: $0).map { shard.orders[$0].row.id }
+            }
+        }
+        #expect(payers == [newest, order])
+        let cancelled = try #require(world.cancel(newest).order)
+        #expect(world.inventory.withLinks(cancelled).openRefunds.map(\.amount) == [1_000])
     }
 
     @Test mutating func reissueKeepsTheRebateAndTheKey() throws {

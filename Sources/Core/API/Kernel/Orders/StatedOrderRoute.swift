@@ -108,8 +108,9 @@ extension Incoming {
         writer.string(head.fields.text("authorization") ?? "")
         writer.string(try requiredIdempotencyKey().text)
         writer.string(event.text)
+        let request = SHA256.first128(writer.bytes)
         writer.u64(UInt64(position))
-        return SHA256.first128(writer.bytes)
+        return SHA256.first128(writer.bytes).sorting(near: request)
     }
 }
 
@@ -138,7 +139,8 @@ extension StatedOrderError {
         case .otherExchange:
             about(
                 ".exchange",
-                "must name the order that this one has replaced, which is paid or comes earlier")
+                "must name the order that this one has replaced, which is paid or comes earlier. "
+                    + "A reissue has no payments of its own")
         case .shortfall(let amount):
             about(".payments", "lack \(amount) to cover the seats and refunds (in minor units)")
         case .disputed: about("", "has a dispute, \(byHand)")

@@ -69,7 +69,7 @@ extension Inventory {
             // A cancellation has spent the credits, so any earlier payment may have held them.
             let paymentIndices =
                 isCancelled
-                ? eventShards[shardNumber].lineage(ofOrder: index)
+                ? eventShards[shardNumber].payers(ofOrder: index)
                     .flatMap { eventShards[shardNumber].orders[$0].payments }
                 : (funds ?? []).map(\.paymentIndex)
             let payments = paymentIndices.map { eventShards[shardNumber].payments[$0].row }
@@ -116,9 +116,23 @@ extension EventShard {
         return all
     }
 
+    /// The part of `lineage` that may have money. Reissues between the first issue and this order
+    /// have none, and there may be thousands.
+    func payers(ofOrder index: OrderIndex) -> [OrderIndex] {
+        var all = [index]
+        while case let hold = orders[all[all.count - 1]].row.holdNumber,
+            let former = holdTerms[forRules: hold]?.firstIssue.map(OrderIndex.init(number:))
+                ?? formerOrder(ofHold: hold),
+            orders.contains(former)
+        {
+            all.append(former)
+        }
+        return all
+    }
+
     /// The order of another event from which the order's seats, or those before them, have moved.
     func moveSource(behind id: OrderID) -> OrderID? {
-        rawIndex(of: id).flatMap { lineage(ofOrder: $0).last }
+        rawIndex(of: id).flatMap { payers(ofOrder: $0).last }
             .flatMap { moveSource(ofHold: orders[$0].row.holdNumber)?.order.id }
     }
 }

@@ -208,7 +208,7 @@ extension EventShard {
 
     /// The refunds that are for the order, without those that it makes for other events.
     func refunds(forOrder index: OrderIndex, settledToo: Bool = false) -> [RefundIndex] {
-        lineage(ofOrder: index).flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }
+        payers(ofOrder: index).flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }
             .filter {
                 (settledToo || mayBeOwed($0))
                     && beneficiary(ofRefund: $0) == index && originalRequest(behind: $0) == nil

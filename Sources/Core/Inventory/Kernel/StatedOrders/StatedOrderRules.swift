@@ -118,6 +118,9 @@ extension EventShard {
         } else {
             try findHold(for: &merge, event)
         }
+        if facts.isReissue, facts.payments.contains(where: { $0.amount > 0 }) {
+            throw .otherExchange
+        }
         if let slot = merge.slot { try adoptExchange(ofHold: holds[slot].row.number, &merge.facts) }
         try checkIDs(ofMoney: merge)
         return merge
