@@ -53,10 +53,10 @@ enum PaymentTable: OriginalTableGroup {
                 JOIN events e ON e.event_no = o.event_no;
         """
 
-    static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
-        for row in changes.payments {
-            try transaction.upsert(row, number: row.number, in: payments)
-        }
+    static func savePayments(_ rows: [PaymentRow], _ transaction: WriteTransaction)
+        throws(StoreError)
+    {
+        for row in rows { try transaction.upsert(row, number: row.number, in: payments) }
     }
 
     static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {

@@ -56,8 +56,8 @@ struct ShardTables {
         }
     }
 
-    /// Events, seats, holds and orders change often, so only their last state in all the deltas is
-    /// written.
+    /// Events, seats, holds, orders and payments change often, so only their last state in all the
+    /// deltas is written.
     private func saveSales(
         _ deltas: [ShardDelta], of events: [EventRow], _ transaction: WriteTransaction
     ) throws(StoreError) {
@@ -70,6 +70,8 @@ struct ShardTables {
         try HoldTable.saveHolds(lastRows(deltas, { $0.holds }, number: { $0.number }), transaction)
         let orders = lastRows(deltas, { $0.orders }, number: { $0.number })
         try OrderTable.saveOrders(orders, transaction)
+        let payments = lastRows(deltas, { $0.payments }, number: { $0.number })
+        try PaymentTable.savePayments(payments, transaction)
         try HoldTable.forgetHolds(deltas.flatMap(\.changes.forgottenHolds).sorted(), transaction)
     }
 

@@ -19,7 +19,7 @@ protocol TableGroup: SendableMetatype {
 
     /// Called once for each event that a batch changes, after the event's own row is written.
     static func saveEvent(_ row: EventRow, _ transaction: WriteTransaction) throws(StoreError)
-    /// Called for each delta, after the batch's events, seats, holds and orders are written.
+    /// Called for each delta, after the batch's events, seats, holds, orders and payments.
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError)
     /// Deletes an archived event's rows. Called after all deltas are saved.
     static func archive(_ event: UInt32, _ transaction: WriteTransaction) throws(StoreError)
