@@ -16,6 +16,8 @@ package var isStandardInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }
 /// Whether standard output is a terminal, so that a person reads it.
 package var isStandardOutputTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
 
+package var isStandardErrorTerminal: Bool { isatty(STDERR_FILENO) == 1 }
+
 /// Writes to standard output. If the write is incomplete, the process exits with status 1, because
 /// the output may be the only copy.
 package func writeToStandardOutput(_ text: String) {

@@ -81,7 +81,8 @@ enum OrderPayout {
         of payment: String, _ order: OrderOverview, addingUpTo amount: Int64,
         _ client: OrganizerClient
     ) throws -> [(id: String, owed: Int64?)] {
-        let query = order.payments.contains { $0.id == payment } ? [("q", order.id ?? "")] : []
+        let query =
+            order.payments.contains { $0.id == payment } ? [("order_id", order.id ?? "")] : []
         let rows = try client.list(path("/events", order.event ?? "", "/payments"), query)
             .filter { $0.id("payment_id") == payment }
         let isCovered = rows.flatMap { $0.list("disputes") }.contains {

@@ -131,6 +131,7 @@ struct OrganizerClient {
     {
         var elements: [JSONValue] = []
         var cursor: String?
+        let progress = Progress()
         repeat {
             let parts = (query + (cursor.map { [("cursor", $0)] } ?? [])).map {
                 "\($0)=\(percentEncoded($1))"
@@ -138,6 +139,7 @@ struct OrganizerClient {
             let target = parts.isEmpty ? path : "\(path)?\(parts.joined(separator: "&"))"
             let page = Page(try read(target).document)
             elements += page.elements
+            progress.add(page.elements.count) { "read \($0) rows" }
             cursor = page.nextCursor
         } while cursor != nil
         return elements

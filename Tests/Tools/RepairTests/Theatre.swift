@@ -137,7 +137,7 @@ final class Theatre {
         let repair = try Repair(
             OrganizerClient(link ?? RepairLink(self)), try records.compactMap(Change.init), charges,
             options, readVenue: Layout.init(venue:))
-        repair.report = { _ in }
+        repair.progress = Progress(isShown: false)
         try repair.run()
         return repair
     }

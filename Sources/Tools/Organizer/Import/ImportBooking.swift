@@ -1,7 +1,6 @@
 import CommandSupport
 import HTTPProtocol
 import Primitives
-import Synchronization
 import SystemIO
 
 /// Books the orders of `holdfast order import`, up to a hundred with each request.
@@ -36,8 +35,11 @@ struct ImportBooking {
             let free = requests.flatMap(\.seats).filter { hall.states[$0] == .available }
             try client.setBlocks(free, at: event, ["blocked": .boolean(true)])
         }
-        let progress = Progress(total: plan.orders.count)
-        defer { progress.finish() }
+        let progress = Progress(isShown: true)
+        let line = { @Sendable [total = plan.orders.count] in
+            "booked \($0 as Int) of \(total) orders"
+        }
+        defer { if progress.count > 0 { writeToStandardError(line(progress.count) + "\n") } }
         let run = Hex.encode(SecureRandom.bytes(count: 8))
         _ = try client.inParallel(requests, threadsMax: 4) {
             [event, blocked = plan.blockedSeats, unimported = plan.unimportedSeats]
@@ -51,31 +53,8 @@ struct ImportBooking {
             let returned = request.seats.filter(unimported.contains)
             try client.setBlocks(
                 returned, at: event, ["blocked": .boolean(false), "include_taken": .boolean(true)])
-            progress.add(request.orders.count)
+            progress.add(request.orders.count, line)
         }
-    }
-}
-
-private final class Progress: Sendable {
-    private let total: Int
-    private let state = Mutex((booked: 0, reportedAt: SystemClock.monotonicNow()))
-
-    init(total: Int) { self.total = total }
-
-    func add(_ count: Int) {
-        let now = SystemClock.monotonicNow()
-        let isDue = state.withLock { state in
-            state.booked += count
-            guard state.reportedAt + .seconds(1) < now, state.booked < total else { return false }
-            state.reportedAt = now
-            return true
-        }
-        if isDue { finish() }
-    }
-
-    func finish() {
-        let booked = state.withLock { $0.booked }
-        if booked > 0 { writeToStandardError("booked \(booked) of \(total) orders\n") }
     }
 }
 

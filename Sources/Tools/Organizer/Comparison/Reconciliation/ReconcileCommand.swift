@@ -59,9 +59,13 @@ package enum ReconcileCommand {
                 "\(path) has refunds of charges that it lacks, such as \(first). To compare "
                     + "those, export further back")
         }
+        let progress = Progress()
         let found = try Reconciliation.differences(
             between: file.charges, and: payments, expecting: expected
-        ) { try addingOrder(to: $0, client) }
+        ) { payment in
+            progress.add(1) { "looked at the orders of \($0) charges" }
+            return try addingOrder(to: payment, client)
+        }
         if arguments.form == .json {
             writeList(found.map(\.json))
         } else {
@@ -103,9 +107,8 @@ package enum ReconcileCommand {
     private static func addingOrder(to payment: LedgerPayment, _ client: OrganizerClient) throws
         -> LedgerPayment
     {
-        let orders = path("/events", payment.event, "/orders")
-        var order = try client.list(orders, [("q", payment.orderNumber)]).map(OrderOverview.init)
-            .first { $0.payments.contains { $0.id == payment.id } }
+        var order = try client.listInAllGroups("/orders/search", [("q", payment.orderNumber)])
+            .map(OrderOverview.init).first { $0.payments.contains { $0.id == payment.id } }
         let disputes = order?.payments.first { $0.id == payment.id }?.disputes ?? []
         var payment = payment
         payment.openDispute = disputes.first { $0.status == .open }
@@ -129,6 +132,7 @@ package enum ReconcileCommand {
         -> [LedgerPayment]
     {
         var totals = LedgerTotals()
+        let progress = Progress()
         for group in groups.numbers {
             let query = groups.count > 1 ? [("group", "\(group)")] : []
             // In the other order, a payout that succeeds meanwhile would be in neither list.
@@ -139,6 +143,7 @@ package enum ReconcileCommand {
                 guard let page = try client.read(target).document, case .array? = page["data"]
                 else { throw CommandError("the answer to GET /ledger isn't a list") }
                 for row in page.list("data") { try totals.add(entry: row) }
+                progress.add(page.list("data").count) { "read \($0) rows of the ledger" }
                 next = page["next_cursor"]?.text.map { "\(first)&cursor=\(percentEncoded($0))" }
             }
             for row in owed { totals.add(owed: row) }

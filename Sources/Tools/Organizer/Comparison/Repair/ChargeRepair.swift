@@ -181,7 +181,7 @@ struct ChargeRepair {
             let key = OrganizerClient.idempotencyKey(of: facts.bytes)
             reason = try refusal { orders = try client.book([facts], at: event, key: key) }?.reason
             booked += orders.compactMap { $0.id("order_id") }
-            repair.progress("\(booked.count) charges booked")
+            repair.progress.add(orders.count) { "booked \($0) orders" }
             if reason == nil { return }
         }
         let advice = reason.map {

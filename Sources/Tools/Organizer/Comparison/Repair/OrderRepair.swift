@@ -166,7 +166,7 @@ struct OrderRepair {
             }
             for id in ids { obstacles[id] = failure?.reason }
             if failure == nil { booked.formUnion(ids) } else { refused += batch }
-            repair.progress("\(event): \(booked.count) orders booked")
+            repair.progress.add(failure == nil ? ids.count : 0) { "booked \($0) orders" }
         }
         return refused
     }

@@ -2,7 +2,6 @@ import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
-import SystemIO
 
 /// Gives a restored cluster back the orders that its backup lacks. It promises three things about
 /// what the files show: no paid or reserved seat is sold again, restored tickets work, and no paid
@@ -24,14 +23,13 @@ final class Repair {
     let shop: ShopRecords
     let charges: [Charge]
     let readVenue: @Sendable ([UInt8]) -> Layout?
-    var report = writeToStandardError
+    var progress = Progress(isShown: true)
 
     private(set) var findings: [Finding] = []
     private(set) var restoredCount = 0
     /// The orders that were booked from a charge alone.
     private(set) var newOrders: [String] = []
     private var events: [String: RestoredEvent] = [:]
-    private var reportedAt = SystemClock.monotonicNow()
 
     init(
         _ client: OrganizerClient, _ changes: [Change], _ charges: [Charge], _ options: Options,
@@ -41,13 +39,6 @@ final class Repair {
         self.readVenue = readVenue
         lock = try RepairLock(client)
         shop = ShopRecords(try client.lost(among: changes))
-    }
-
-    func progress(_ text: @autoclosure () -> String) {
-        let now = SystemClock.monotonicNow()
-        guard reportedAt + .seconds(1) < now else { return }
-        reportedAt = now
-        report("holdfast order: \(text())\n")
     }
 
     func run() throws {
