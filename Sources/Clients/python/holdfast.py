@@ -1725,6 +1725,8 @@ class _Sessions:
                 return connection
 
         session = self._current[key] = aiohttp.ClientSession(
+            # As long as the plain client accepts, instead of 8 KiB.
+            max_field_size=65_536,
             connector=Connector(limit=0, keepalive_timeout=key[1]), auto_decompress=False,
             cookie_jar=aiohttp.DummyCookieJar(), headers={"accept-encoding": "identity"},
             timeout=aiohttp.ClientTimeout())
