@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
+import commands
 import marks
 from dev_process import DevProcess, wait_until
 from everyday import TASKS, Visit, rows_of
@@ -20,6 +21,7 @@ from seller import Seller
 
 SCALES = (1, 10)
 REPETITIONS = 5
+LINES_MAX = 100
 # The slowest timers of an idle node fire every ten seconds.
 IDLE_SECONDS, IDLE_REPETITIONS = 10.5, 2
 
@@ -56,7 +58,8 @@ class Comparison:
         parts = {"stored": self.stored, "changes of prices": self.prices, "idling": self.idling}
         if not self.has_clock:
             del parts["idling"]
-        for title, part in (parts | {"tasks": self.tasks, "routes": self.requests}).items():
+        parts |= {"tasks": self.tasks, "commands": self.commands, "routes": self.requests}
+        for title, part in parts.items():
             self.table.heading(title)
             with self.table.attempt(title):
                 part()
@@ -118,6 +121,25 @@ class Comparison:
             with self.table.attempt(title):
                 counts = [Visit(one).count(task) for one in self.sellers]
                 self.table.row(title, [describe(one) for one in counts], marks.of_task(*counts))
+
+    def commands(self) -> None:
+        for title, command in (commands.SINGLE | commands.WITH_LINES).items():
+            with self.table.attempt(title):
+                if title in commands.SINGLE:
+                    times = [min(commands.time_ms(command, one) for _ in range(2))
+                             for one in self.sellers]
+                    noise_ms = marks.STEP_NOISE_MS
+                else:
+                    title += ", each further line"
+                    times = [self.line_ms(command, one) for one in self.sellers]
+                    noise_ms = marks.LINE_NOISE_MS
+                mark = marks.of_time(times[0], times[1], noise_ms) if self.has_clock else ""
+                self.table.row(title, [f"{ms:.1f} ms" for ms in times], mark)
+
+    def line_ms(self, command: commands.Command, seller: Seller) -> float:
+        lines = LINES_MAX if self.has_clock else 1
+        few, many = (commands.time_ms(command, seller, count) for count in (1, 1 + lines))
+        return max(0, many - few) / lines
 
     def requests(self) -> None:
         for sample in SAMPLES:

@@ -51,6 +51,7 @@ class Connection:
 class DevProcess:
     def __init__(self, program: str) -> None:
         self.log = tempfile.TemporaryFile()  # noqa: SIM115 (`stop` reads it)
+        self.program = program
         command = [program, "dev", "--port", "0"]
         self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=self.log)
         self.thread = Path(f"/proc/{self.process.pid}/task/{self.process.pid}")

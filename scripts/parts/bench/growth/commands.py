@@ -1,0 +1,81 @@
+"""The commands that staff run at the stadium, each with what it needs first."""
+
+import json
+import subprocess
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+
+from seller import PRICE, Seller
+
+# Returns the command's words. It gets the number of lines for its file, and may write that file.
+Command = Callable[[Seller, int, Path], list[str]]
+
+
+def on_order(verb: str, *words: str) -> Command:
+    return lambda seller, *_: ["order", verb, seller.new_order()["number"], *words]
+
+
+def pay_out(seller: Seller, *_: object) -> list[str]:
+    order = seller.new_order()["order_id"]
+    seller.node.send(f"POST /orders/{order}/cancel", {})
+    return ["order", "payout", order]
+
+
+def write_refunds(seller: Seller, lines: int, file: Path) -> str:
+    """An export whose charges were refunded in the provider's dashboard."""
+    rows = ["reference,amount,currency,refund_of"]
+    for order in map(json.loads, seller.sell([seller.stadium], lines)):
+        charge = order["payment"]["reference"]
+        rows += [f"{charge},{2 * PRICE / 100},EUR,", f"re-{charge},1,EUR,{charge}"]
+    file.write_text("\n".join(rows))
+    return str(file)
+
+
+def reconcile(seller: Seller, lines: int, file: Path) -> list[str]:
+    return ["reconcile", write_refunds(seller, lines, file), "--from", "2199-01-01T00:00Z"]
+
+
+def compare(seller: Seller, lines: int, file: Path) -> list[str]:
+    return ["order", "compare", write_refunds(seller, lines, file)]
+
+
+def import_orders(seller: Seller, lines: int, file: Path) -> list[str]:
+    seats = [next(seller.free_seats[seller.stadium]) for _ in range(lines)]
+    file.write_text("Order,Seat,Price\n" + "".join(f"{seat},{seat},45.00\n" for seat in seats))
+    return ["order", "import", seller.stadium, str(file), "--yes"]
+
+
+def block(seller: Seller, *_: object) -> list[str]:
+    return ["event", "block", seller.stadium, next(seller.free_seats[seller.stadium])]
+
+
+SINGLE: dict[str, Command] = {
+    "order show": on_order("show"),
+    "order refund": on_order("refund", "1.00"),
+    "order reissue": on_order("reissue"),
+    "order cancel": on_order("cancel", "--yes"),
+    "order payout": pay_out,
+    "event block": block,
+}
+WITH_LINES: dict[str, Command] = {
+    "reconcile": reconcile,
+    "order compare": compare,
+    "order import": import_orders,
+}
+
+
+def time_ms(command: Command, seller: Seller, lines: int = 0) -> float:
+    """The node's time, and not the command's own."""
+    with tempfile.TemporaryDirectory() as folder:
+        words, key = command(seller, lines, Path(folder, "table.csv")), Path(folder, "key")
+        key.write_text(seller.node.key)
+        access = ["--url", f"http://127.0.0.1:{seller.node.port}", "--key-file", str(key)]
+        before = seller.node.spent_ms()
+        done = subprocess.run(
+            [seller.node.program, *words, *access], capture_output=True, text=True, check=False
+        )
+        # 3 means that a comparison has found differences.
+        if done.returncode not in (0, 3):
+            raise RuntimeError(done.stderr)
+        return seller.node.spent_ms() - before
