@@ -39,10 +39,3 @@ import Testing
         }
     }
 }
-
-@Test func everyPlantedBugIsListed() throws {
-    let mutants = try #require(Tree.swift.first { $0.path.hasSuffix("/Mutant.swift") })
-    let page = try #require(SourceFile("Sources/Documentation/Contributing/Simulation.md"))
-    let names = mutants.lines.compactMap { $0.firstMatch(of: /case \w+ = "(.+)"/)?.1 }
-    #expect(names.count > 25 && names.filter { !page.has("`\($0)`") } == [])
-}

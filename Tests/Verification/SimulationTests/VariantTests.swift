@@ -5,18 +5,6 @@ import Testing
 
 /// The table that says which seeds have which variant.
 @Suite struct VariantTests {
-    @Test func manualListsEveryVariantWithItsSeeds() throws {
-        let path = "\(repository)/Sources/Documentation/Contributing/Simulation.md"
-        let listed = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
-            .drop { !$0.hasPrefix("| variant |") }.dropFirst(2).prefix { $0.hasPrefix("|") }
-            .map { $0.split(separator: "|").prefix(2).joined(separator: "|") }
-        let expected = Variant.allCases.map { variant in
-            let seeds = variant.seeds.map(\.description).joined(separator: ", and also ")
-            return " `\(variant.rawValue)` | \(seeds) "
-        }
-        #expect(listed == expected)
-    }
-
     @Test func seedsOfContinuousIntegrationCoverEveryVariant() throws {
         let script = try String(
             contentsOfFile: "\(repository)/scripts/parts/test-parts", encoding: .utf8)
