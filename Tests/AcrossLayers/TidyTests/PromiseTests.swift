@@ -3,7 +3,7 @@ import Testing
 
 /// A reader who doubts a promise must be able to find its proof.
 @Test func everyPromiseHasItsProof() throws {
-    let page = try #require(SourceFile("Sources/Documentation/Reference/Promises.md"))
+    let page = try #require(SourceFile("Sources/Verification/README.md"))
     let rows = page.lines.drop { !$0.hasPrefix("| promise |") }.dropFirst(2)
         .prefix { $0.hasPrefix("|") }
         .map { $0.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) } }
