@@ -353,11 +353,11 @@ extension Outcome {
         switch self {
         case .done, .refundsDue, .blocked, .released, .venue(_, .first), .event(_, .first),
             .hold(_, .first), .payment(_, .first), .order(_, .first), .paidOut(_, .first),
-            .payout(_, .first):
+            .payout(_, .first), .orders(_, .first):
             true
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),
             .payment(_, .replayed), .order(_, .replayed), .paidOut(_, .replayed),
-            .payout(_, .replayed), .refused:
+            .payout(_, .replayed), .orders(_, .replayed), .refused:
             false
         case .feature(let outcome): !outcome.tag.hasSuffix(" again")
         }
