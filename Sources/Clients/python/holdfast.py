@@ -115,7 +115,8 @@ class Annotations(TypedDict, total=False):
 class PricedSeat(TypedDict):
     """One seat of a hold or an order."""
 
-    # The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    # The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    # and extra spaces don't count.
     seat_id: str
     # The seat's price, in minor units. None if the price is no longer known.
     amount: int | None
@@ -215,7 +216,8 @@ class HoldFields(Annotations, total=False):
     pick: dict[str, Any]
     # Seats of an order to return for the new ones. Only for sellers.
     # - order_id: The order that has the seats. It may be for another event with the same currency.
-    # - seat_ids: The seats to return. Their value is deducted from the new hold's `amount`.
+    # - seat_ids: The seats to return. Their value is deducted from the new hold's `amount`. If they
+    #   are cancelled meanwhile, the hold is released.
     exchange: dict[str, Any]
     # How long to hold the seats, within the event's `hold_ttl_seconds`. Without it, the event's
     # default applies.
@@ -297,11 +299,12 @@ class PaymentFields(Annotations, total=False):
     # - seconds: How long to keep the seats, up to a week, or longer for a `reservation`. Without
     #   it, they are kept until you report the outcome.
     # - reservation: If true, the guest pays later, to a seller. The order lasts until the show's
-    #   `ends_at`, or else until six hours after its start.
+    #   `ends_at`, or else until six hours after its start. An exchange can't be paid later.
     paying: dict[str, Any]
     # The amount that the buyer was shown, in minor units. If the hold costs something else, nothing
     # is charged, and you get `amount_changed` with the present `amount`. It is required with
-    # `payment_token` if the hold costs more than when it was made.
+    # `payment_token` if the hold costs more than when it was made. If the hold's `amount` is
+    # negative, 0 is accepted too.
     expected_amount: int | None
 
 
@@ -376,7 +379,8 @@ class Order(Seats):
     number: NotRequired[str]
     # The code for each seat. Empty unless the order is confirmed. Missing if the node's release has
     # no codes.
-    # - seat_id: The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    # - seat_id: The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible
+    #   characters and extra spaces don't count.
     # - code: The 20 digits and capital letters that admit the guest. Print them as a QR code.
     tickets: NotRequired[list[dict[str, str]]]
     # `pending` while it is being paid for, then `confirmed` or `failed`. A confirmed order can
@@ -450,7 +454,8 @@ class TicketType(TypedDict):
 class PriceCategory(TypedDict):
     """A named set of an event's seats. A change of prices moves no seat out of it."""
 
-    # The category's id in holds, orders and picks. By default, it is the name.
+    # The category's id in holds, orders and picks. By default, it is the name. Send it when you
+    # rename a category.
     id: NotRequired[str | None]
     # The name that buyers see, such as `Premium`.
     name: str
@@ -482,7 +487,8 @@ class Event(TypedDict):
     # The ISO 4217 code of the currency, such as `EUR`.
     currency: str
     # A seat's price in minor units, by section id, by row (`STALLS-A`), by a run of seats in it
-    # (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest.
+    # (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest. If a
+    # seat has the id of a row or section, name the seat as a run, such as `STALLS-C-5..5`.
     prices: dict[str, int]
     # The `min`, `default` and `max` duration of a hold, in seconds.
     hold_ttl_seconds: dict[str, int]
@@ -793,7 +799,8 @@ class OwedRefund(OpenRefund):
 class Admission(TypedDict):
     """A guest who may enter."""
 
-    # The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    # The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    # and extra spaces don't count.
     seat_id: str
     # The id of the seat's ticket type. None if the event has no ticket types.
     ticket_type: str | None
@@ -812,7 +819,8 @@ class FoundTicket(TypedDict):
     code: str
     # The person whom the ticket is for. None if the order has no name.
     holder: dict[str, str] | None
-    # The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    # The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    # and extra spaces don't count.
     seat_id: str
     # The id of the seat's ticket type. None if the event has no ticket types.
     ticket_type: str | None
@@ -840,11 +848,13 @@ class Attendance(TypedDict):
     # - checked_out: How many guests have gone out, and haven't come back.
     sections: list[dict[str, Any]]
     # The latest 500 seats whose tickets an offline scanner admitted while they were in use.
-    # - seat_id: The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    # - seat_id: The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible
+    #   characters and extra spaces don't count.
     # - admissions: The scans of this seat's ticket.
     duplicates: list[dict[str, Any]]
     # The latest 500 seats whose cancelled tickets an offline scanner admitted.
-    # - seat_id: The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    # - seat_id: The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible
+    #   characters and extra spaces don't count.
     # - admissions: The scans of this seat's ticket.
     cancelled: list[dict[str, Any]]
 

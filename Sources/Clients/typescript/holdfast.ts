@@ -63,7 +63,10 @@ export interface Seats extends Annotations {
   seat_ids: string[];
   /** The price and the ticket type of each seat. */
   seats: {
-    /** The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. */
+    /**
+     * The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+     * and extra spaces don't count.
+     */
     seat_id: string;
     /** The seat's price, in minor units. Null if the price is no longer known. */
     amount: number | null;
@@ -163,7 +166,10 @@ export interface HoldFields extends Annotations {
   exchange?: {
     /** The order that has the seats. It may be for another event with the same currency. */
     order_id: string;
-    /** The seats to return. Their value is deducted from the new hold's `amount`. */
+    /**
+     * The seats to return. Their value is deducted from the new hold's `amount`. If they are
+     * cancelled meanwhile, the hold is released.
+     */
     seat_ids: string[];
   };
   /**
@@ -261,14 +267,15 @@ export interface PaymentFields extends Annotations {
     seconds?: number;
     /**
      * If true, the guest pays later, to a seller. The order lasts until the show's `ends_at`, or
-     * else until six hours after its start.
+     * else until six hours after its start. An exchange can't be paid later.
      */
     reservation?: boolean;
   };
   /**
    * The amount that the buyer was shown, in minor units. If the hold costs something else, nothing
    * is charged, and you get `amount_changed` with the present `amount`. It is required with
-   * `payment_token` if the hold costs more than when it was made.
+   * `payment_token` if the hold costs more than when it was made. If the hold's `amount` is
+   * negative, 0 is accepted too.
    */
   expected_amount?: number | undefined;
 }
@@ -350,7 +357,10 @@ export interface Order extends Seats {
    * no codes.
    */
   tickets?: {
-    /** The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. */
+    /**
+     * The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+     * and extra spaces don't count.
+     */
     seat_id: string;
     /** The 20 digits and capital letters that admit the guest. Print them as a QR code. */
     code: string;
@@ -425,7 +435,10 @@ export interface TicketType {
 
 /** A named set of an event's seats. A change of prices moves no seat out of it. */
 export interface PriceCategory {
-  /** The category's id in holds, orders and picks. By default, it is the name. */
+  /**
+   * The category's id in holds, orders and picks. By default, it is the name. Send it when you
+   * rename a category.
+   */
   id?: string | null;
   /** The name that buyers see, such as `Premium`. */
   name: string;
@@ -461,7 +474,8 @@ export interface Event {
   currency: string;
   /**
    * A seat's price in minor units, by section id, by row (`STALLS-A`), by a run of seats in it
-   * (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest.
+   * (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest. If a
+   * seat has the id of a row or section, name the seat as a run, such as `STALLS-C-5..5`.
    */
   prices: Record<string, number>;
   /** The `min`, `default` and `max` duration of a hold, in seconds. */
@@ -765,7 +779,10 @@ export interface OwedRefund extends OpenRefund {
 
 /** A guest who may enter. */
 export interface Admission {
-  /** The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. */
+  /**
+   * The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+   * and extra spaces don't count.
+   */
   seat_id: string;
   /** The id of the seat's ticket type. Null if the event has no ticket types. */
   ticket_type: string | null;
@@ -783,7 +800,10 @@ export interface FoundTicket {
   code: string;
   /** The person whom the ticket is for. Null if the order has no name. */
   holder: Record<string, string> | null;
-  /** The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. */
+  /**
+   * The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+   * and extra spaces don't count.
+   */
   seat_id: string;
   /** The id of the seat's ticket type. Null if the event has no ticket types. */
   ticket_type: string | null;

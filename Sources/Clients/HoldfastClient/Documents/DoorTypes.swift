@@ -4,7 +4,8 @@ public import Foundation
 
 /// A guest who may enter.
 public struct Admission: Decodable, Hashable, Sendable {
-    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    /// and extra spaces don't count.
     public let seat: String
     /// The id of the seat's ticket type. Nil if the event has no ticket types.
     public let ticketType: String?
@@ -35,7 +36,8 @@ public struct FoundTicket: Decodable, Hashable, Sendable {
     public let code: String
     /// The person whom the ticket is for. Nil if the order has no name.
     public let holder: Admission.Guest?
-    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    /// and extra spaces don't count.
     public let seat: String
     /// The id of the seat's ticket type. Nil if the event has no ticket types.
     public let ticketType: String?
@@ -105,7 +107,8 @@ public struct Attendance: Decodable, Hashable, Sendable {
 
     /// A used or cancelled ticket that an offline scanner has admitted.
     public struct WrongAdmission: Decodable, Hashable, Sendable {
-        /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+        /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible
+        /// characters and extra spaces don't count.
         public let seat: String
         /// The scans of this seat's ticket.
         public let admissions: [Attendance.Scan]

@@ -43,7 +43,8 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
 
     /// A seat that isn't available.
     public struct Conflict: Decodable, Hashable, Sendable {
-        /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+        /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible
+        /// characters and extra spaces don't count.
         public let seat: String
         /// `held` seats may become free again soon. The others are `booked` or `blocked`.
         public let state: String

@@ -19,7 +19,8 @@ public struct Event: Decodable, Hashable, Sendable {
     /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
     /// A seat's price in minor units, by section id, by row (`STALLS-A`), by a run of seats in it
-    /// (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest.
+    /// (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest. If
+    /// a seat has the id of a row or section, name the seat as a run, such as `STALLS-C-5..5`.
     public let prices: [String: Int64]
     /// The `min`, `default` and `max` duration of a hold, in seconds.
     public let holdSeconds: [String: Int]?
@@ -83,7 +84,8 @@ public struct Event: Decodable, Hashable, Sendable {
 
     /// A named set of an event's seats. A change of prices moves no seat out of it.
     public struct PriceCategory: Decodable, Hashable, Sendable {
-        /// The category's id in holds, orders and picks. By default, it is the name.
+        /// The category's id in holds, orders and picks. By default, it is the name. Send it when
+        /// you rename a category.
         public let id: String?
         /// The name that buyers see, such as `Premium`.
         public let name: String

@@ -21,7 +21,8 @@ public struct Holder: Codable, Hashable, Sendable {
 
 /// One seat of a hold or an order.
 public struct PricedSeat: Decodable, Hashable, Sendable {
-    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    /// and extra spaces don't count.
     public let id: String
     /// The seat's price, in minor units. Nil if the price is no longer known.
     public let amount: Int64?

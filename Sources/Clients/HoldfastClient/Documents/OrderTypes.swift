@@ -171,7 +171,8 @@ public struct Order: Decodable, Hashable, Sendable {
 
 /// The ticket for one seat.
 public struct SeatTicket: Decodable, Hashable, Sendable {
-    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.
+    /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`. Invisible characters
+    /// and extra spaces don't count.
     public let seat: String
     /// The 20 digits and capital letters that admit the guest. Print them as a QR code.
     public let code: String

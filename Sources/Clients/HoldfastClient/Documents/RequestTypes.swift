@@ -101,11 +101,14 @@ public struct HoldFields: Encodable, Hashable, Sendable {
         }
     }
 
-    /// Seats to return. They stay booked until the new hold is committed.
+    /// Seats to return. They stay booked until the new hold is committed. New seats get the old
+    /// ones' ticket types, unless `tickets` names others. Only an organizer can name another
+    /// `user_id` than the order's.
     public struct Exchange: Encodable, Hashable, Sendable {
         /// The order that has the seats. It may be for another event with the same currency.
         public var order: String
-        /// The seats to return. Their value is deducted from the new hold's `amount`.
+        /// The seats to return. Their value is deducted from the new hold's `amount`. If they are
+        /// cancelled meanwhile, the hold is released.
         public var seats: [String]
 
         /// Each argument sets the property of the same name.
@@ -255,7 +258,8 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
     public var paying: Paying?
     /// The amount that the buyer was shown, in minor units. If the hold costs something else,
     /// nothing is charged, and you get `amount_changed` with the present `amount`. It is required
-    /// with `payment_token` if the hold costs more than when it was made.
+    /// with `payment_token` if the hold costs more than when it was made. If the hold's `amount` is
+    /// negative, 0 is accepted too.
     public var expectedAmount: Int64?
     /// Your own id for the hold and its order, up to 128 bytes. It is never erased.
     public var reference: String?
@@ -306,7 +310,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         /// they are kept until you report the outcome.
         public var seconds: Int?
         /// If true, the guest pays later, to a seller. The order lasts until the show's `ends_at`,
-        /// or else until six hours after its start.
+        /// or else until six hours after its start. An exchange can't be paid later.
         public var reservation: Bool?
 
         /// Each argument sets the property of the same name.
