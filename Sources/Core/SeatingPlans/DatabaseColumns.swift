@@ -1,9 +1,8 @@
 // Decides whether to use the columns of a table that was exported from a database.
 //
 // A name such as `section_id` or `ga_capacity` only suggests a meaning, because the table wasn't
-// written for this reader. Such a column is called *doubtful*. Earlier versions of Holdfast ignored
-// these columns. So one of them may add what the table would lose without it, but it must not
-// rename the seats of a good table, or get it refused.
+// written for this reader. Such a column is called *doubtful*. It may add what the table would lose
+// without it, but it must not rename the seats of a good table, or get it refused.
 //
 // For example, a table has the columns `section_id`, `Level`, `Row` and `Seat`. If each level has
 // one `section_id`, the ids add nothing, and the levels are the sections. If row A of one level

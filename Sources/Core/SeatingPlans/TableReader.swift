@@ -93,8 +93,8 @@ struct TableReader {
             guard missing.areInSectionKeys(of: header) else { throw error }
             header.allowsMissingSections = true
             table = try readDroppingDoubtfulColumns(text, header)
-            // Version 0.3.0 ignored columns such as `section_id`. If the table can be read without
-            // them, prefer that reading, so that the file still gives the same seat ids.
+            // If the table can be read without doubtful columns such as `section_id`, prefer that
+            // reading, because they must not rename the seats of a good table.
             if header.isDoubtful(header.sectionColumn),
                 let keyless = try? TableHeader(line.ignoring(header.sectionKeys)),
                 let former = try? readDroppingDoubtfulColumns(text, keyless)

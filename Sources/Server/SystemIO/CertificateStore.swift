@@ -4,8 +4,8 @@ import Primitives
 import Synchronization
 
 /// The certificate authorities that libcurl has loaded for one connection, kept for later ones.
-/// OpenSSL takes 50 ms or more to parse the usual file of them, and a handshake takes about 1 ms.
-/// libcurl's own cache doesn't help, because it serves only one handle.
+/// OpenSSL takes far longer to parse the usual file of them than to make a handshake. libcurl's own
+/// cache doesn't help, because it serves only one handle.
 final class CertificateStore: @unchecked Sendable {
     /// OpenSSL's functions for an `X509_STORE`, which has a lock and a reference count.
     struct Functions: Sendable {

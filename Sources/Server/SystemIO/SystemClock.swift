@@ -3,7 +3,7 @@ package import Primitives
 
 // Time on this machine: its clocks, and the pacing of transfers.
 
-/// The machine's two clocks. Each reading is a vDSO call of about 25 ns.
+/// The machine's two clocks. Each reading is a vDSO call, which doesn't enter the kernel.
 package enum SystemClock {
     /// Time since an arbitrary start, never set back (`CLOCK_MONOTONIC`). It stands still while the
     /// machine is suspended.

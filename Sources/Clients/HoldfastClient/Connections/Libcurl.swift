@@ -65,9 +65,8 @@ struct Libcurl: Sendable {
 
     /// Blocks until there is a connection to the origin, such as `https://tickets.example.org`.
     func connect(to origin: String) throws -> (handle: Handle, socket: Int32) {
-        // OpenSSL takes 50 ms to parse the file of all authorities. Debian's libcurl also has a
-        // folder of them, from which it reads only the one that it needs. So the system's file
-        // comes last.
+        // OpenSSL is slow to parse the file of all authorities. Debian's libcurl also has a folder
+        // of them, from which it reads only the one that it needs. So the system's file comes last.
         let ownFile = ProcessInfo.processInfo.environment["SSL_CERT_FILE"]
         for usesSystemFile in [false, true] {
             guard let handle = open() else { break }

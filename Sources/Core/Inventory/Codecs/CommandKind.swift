@@ -1,9 +1,8 @@
 /// The first byte of each command in the log, which says which fields follow. It is below 128.
 ///
-/// A released number and its fields never change. Earlier versions took a new number whenever a
-/// command gained a field, so many commands have several kinds. For example, a `HoldSeats` is
-/// written as `hold`, or as `pricedHold` if a seller has set its prices. New fields use
-/// `AddedFields.swift` instead.
+/// A released number and its fields never change. Many commands have several kinds, each with its
+/// own fields. For example, a `HoldSeats` is written as `hold`, or as `pricedHold` if a seller has
+/// set its prices. A new field needs no new kind: see `AddedFields.swift`.
 package enum CommandKind: UInt8, Sendable {
     // Commands of the system shard.
     case importVenuePart = 1

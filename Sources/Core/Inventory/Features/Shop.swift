@@ -16,7 +16,7 @@ package struct Shop: Hashable, Sendable {
     /// A hash of all fields. It differs if any byte does.
     package var digest: UInt64 { fieldsDigest &+ addedFieldsHash }
 
-    /// Lists the fields that were added after the first release, for both the command and the row.
+    /// Lists the added fields (see `AddedFields.swift`), for both the command and the row.
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {

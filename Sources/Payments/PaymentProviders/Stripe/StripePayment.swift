@@ -327,7 +327,7 @@ struct StripePayment: Conversation {
             receiptAddress = nil
             if !key.isEmpty { key += ":no-receipt" }
             return confirm(token)
-        // Earlier versions of this program created intents that wait for a second confirm.
+        // An intent that an earlier version has created may wait for a second confirm.
         case .fetchingActed where intent.status == .requiresConfirmation: return confirm("")
         default: return finish(intent)
         }

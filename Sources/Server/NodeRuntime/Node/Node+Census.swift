@@ -9,7 +9,7 @@ import Telemetry
 extension Node {
     /// The pause between two censuses.
     private static let censusInterval = Milliseconds.seconds(1)
-    /// The rows that are counted in one tick. A census of 120,000 due refunds takes about 3 s.
+    /// The rows that are counted in one tick. A large census is spread over seconds.
     private static let censusRowsMax = 512
 
     /// Counts everything at once, so that a restart doesn't hide an incident for a few seconds.

@@ -126,7 +126,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
         value = number
     }
 
-    /// Parsing is ten times faster if the type isn't generic.
+    /// Parsing is much faster if the type isn't generic.
     private static func largeNumber(_ json: JSONValue?) -> UInt128? {
         json?.text.flatMap { UInt128($0) }
     }

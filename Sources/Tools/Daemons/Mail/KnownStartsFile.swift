@@ -8,8 +8,8 @@ import SystemIO
 /// Each start is a line `KEY MILLISECONDS ZONE shown|announced`. The file is appended to, so a
 /// key's last line counts.
 ///
-/// The show's length and a digest of its venue follow in a second line, `KEY MILLISECONDS DIGEST`,
-/// which version 0.4.0 skips.
+/// The show's length and a digest of its venue follow in a second line, `KEY MILLISECONDS DIGEST`.
+/// A start may lack that line.
 struct KnownStartsFile {
     private enum Mark: String {
         case shown, announced

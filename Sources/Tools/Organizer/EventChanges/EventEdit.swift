@@ -32,9 +32,9 @@ struct EventEdit {
         let client = try OrganizerClient(arguments)
         let change = try edit.prices.change(of: .object(fields), client)
         fields += change.fields
-        // A second request sets `off_sale_at`. `OrganizerClient.create` derives the idempotency key
-        // from the body, and earlier releases had no `off_sale_at` there. Leaving it out keeps the
-        // key the same, so a command that is repeated after an upgrade creates no second event.
+        // A second request sets `off_sale_at`. The idempotency key is derived from the body, and
+        // the keys that earlier releases have stored don't cover that field. So a command that is
+        // repeated after an upgrade creates no second event.
         let offSaleIndex = fields.firstIndex { $0.key == "off_sale_at" }
         let offSaleField = offSaleIndex.map { fields.remove(at: $0) }
         // The event is created in the group (cluster) that has its venue.

@@ -1,5 +1,5 @@
 /// The benchmark's quick parser of HTTP responses. It extracts only what a client of a known server
-/// needs, for a tenth of a full parser's cost. It never copies or decodes the body.
+/// needs, for a fraction of a full parser's cost. It never copies or decodes the body.
 enum ResponseScan: Hashable {
     /// More bytes are needed.
     case incomplete

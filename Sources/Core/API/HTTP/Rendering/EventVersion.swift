@@ -22,8 +22,8 @@ struct EventVersion: Hashable {
         self.history = history
     }
 
-    /// Reads an id from a stream, or a tag with or without its quotes. Nil if it is from an earlier
-    /// version, which named no history.
+    /// Reads an id from a stream, or a tag with or without its quotes. Nil unless it names both a
+    /// revision and a history.
     init?(_ text: String) {
         let tag = text.split(separator: "\"").last { $0 != "W/" } ?? ""
         let parts = tag.prefix { $0 != "." }.split(separator: "-")

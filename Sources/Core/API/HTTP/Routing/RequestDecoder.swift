@@ -246,7 +246,7 @@ package final class RequestDecoder: Sendable {
     }
 
     /// Nil if the text is not a token. Tokens are tried before keys, because looking a token up
-    /// among the keys would cost a hold 8 % more.
+    /// among the keys would make each hold more expensive.
     private func signedToken(
         _ text: ArraySlice<UInt8>, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Credential? {

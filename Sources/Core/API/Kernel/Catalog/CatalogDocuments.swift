@@ -65,7 +65,7 @@ extension NamedSchema {
         fields.nullable("image_url", content?.event.imageURL)
         fields.nullable("venue_address", location?.address)
         fields.always("group", content?.event.event.group.rawValue)
-        // This version always sends the list, but earlier ones don't.
+        // Always written, but optional in the schema, so generated clients accept its absence.
         fields.when(true) {
             $0.list("price_categories", content?.categories?.all, .shownCategory)
         }
@@ -102,7 +102,7 @@ extension BodyWriter {
     /// The fields that a single venue and a venue in a list share. `seats` adds those that differ.
     fileprivate mutating func venue(_ venue: VenueView?, seats: (inout BodyWriter) -> Void) {
         always("venue_id", venue?.content.venue)
-        // An earlier version stored names without normalising them.
+        // A name that an earlier version has stored may not be normalised.
         always("name", venue?.content.name.visible)
         nullable("time_zone", venue?.content.timeZone)
         always("layout_hash", venue?.layout.hashText)

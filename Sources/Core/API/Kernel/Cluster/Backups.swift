@@ -33,7 +33,7 @@ package struct LogQuery: Sendable {
     /// The last entry that the caller's backup can restore.
     package var saved: LogIndex?
     /// The history that the caller's entries belong to. A cluster gets a new history when it is
-    /// founded or restored. Earlier versions send neither this nor `tail`.
+    /// founded or restored. A caller may leave out both this and `tail`.
     package var history: UInt32?
     /// The checksum of the caller's entries from `first` to `after`.
     package var tail: (first: LogIndex, checksum: UInt32)?

@@ -58,7 +58,7 @@ extension NamedSchema {
         fields.always("sold", totals?.sections.reduce(0) { $0 + $1.sold.count })
         fields.always("revenue", totals?.sections.reduce(0) { $0 + $1.sold.revenue })
         fields.list("sections", totals?.sections, .sectionTotals)
-        // This version always sends the list, but earlier ones don't.
+        // Always written, but optional in the schema, because a node of 0.7.0 doesn't send it.
         fields.when(true) { $0.list("categories", totals?.categories, .categoryTotals) }
         fields.list("latest_orders", totals?.latestOrders, .order)
     }

@@ -205,7 +205,7 @@ extension NamedSchema {
         fields.always("at", movement?.at)
         fields.always("type", movement?.kind.rawValue, as: .oneOf(Movement.Kind.self))
         fields.always("amount", movement?.amount, as: .integer())
-        // Always written, but optional in the schema, because version 0.4.0 lacks the field.
+        // Always written, but optional in the schema, so generated clients accept its absence.
         fields.when(true) { $0.nullable("reference", movement?.reference.nilIfEmpty) }
     }
 }

@@ -63,7 +63,8 @@ package struct AmendEvent: Hashable, Sendable {
     /// Replaces all types.
     package var ticketTypes: [TicketType]?
     /// The ids of the ticket types that become `sellers_only`, and of those that become public.
-    /// Other types stay as they are, because a client of an earlier version doesn't know that flag.
+    /// Other types stay as they are, so a client that leaves out the flag can't make a type public
+    /// by mistake.
     package var sellersTypes, publicTypes: [String]?
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??

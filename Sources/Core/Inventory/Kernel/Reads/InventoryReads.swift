@@ -23,8 +23,8 @@ extension Inventory {
     }
 
     /// Reads the shard that a client's id names, if there is one. Swift copies an element of an
-    /// array to call its methods, which takes 4,000 instructions for a shard. It doesn't copy what
-    /// is passed `inout`, and `body` still can't change the shard.
+    /// array to call its methods, which is expensive for a shard. It doesn't copy what is passed
+    /// `inout`, and `body` still can't change the shard.
     func read<Result>(_ id: ShardID, _ body: (EventShard) -> Result?) -> Result? {
         guard let shardNumber = shardNumber(id) else { return nil }
         func lend(_ shard: inout EventShard) -> Result? { body(shard) }

@@ -25,8 +25,8 @@ package struct CallID: Hashable, Sendable {
     var bits: UInt128 { UInt128(high) << 64 | UInt128(low) }
 
     // swift-format-ignore: NoLeadingUnderscores
-    /// `Dictionary` calls this in place of SipHash, which costs 1 % of a purchase. Its random seed
-    /// still keeps callers from choosing ids that collide.
+    /// `Dictionary` calls this in place of SipHash, which is slower. Its random seed still keeps
+    /// callers from choosing ids that collide.
     package func _rawHashValue(seed: Int) -> Int {
         let seed = UInt64(truncatingIfNeeded: seed)
         return Int(truncatingIfNeeded: mix64(mix64(high ^ seed) ^ low))

@@ -84,7 +84,7 @@ extension NodeCore {
                             amount: amount)),
                     of: order, .order)
         case .webhook(let notice): plan(notice)
-        // One request with two spellings of its idempotency key. Version 0.1 used the former.
+        // One request with two spellings of its idempotency key. The state may have either.
         case .remembered(let former, let present):
             plan(remembers(former) ? former : present)
         case .keys(let command): plan(command)

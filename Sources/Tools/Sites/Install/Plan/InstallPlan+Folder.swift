@@ -36,7 +36,8 @@ extension InstallPlan {
         }
     }
 
-    /// Version 0.4 had one sender of webhooks. Now each machine runs one, so they must take turns.
+    /// Whether the webhooks' settings lack `--standby`, as in a folder from version 0.4. Each
+    /// machine runs a sender, so the senders must take turns.
     var lacksStandbys: Bool {
         guard view.members.count > 1, let settings = folder[SiteFiles.webhookSettings] else {
             return false
