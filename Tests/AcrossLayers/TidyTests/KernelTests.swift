@@ -6,7 +6,7 @@ import Testing
     /// Leaves out the files that list all features.
     private let features = Tree.swift.filter {
         $0.path.hasPrefix("Sources/Core/Inventory/Features/")
-            && !$0.path.contains(/\/(?:Features|Hooks|SystemFeatures)\.swift$/)
+            && !$0.path.contains(/\/(?:Features|Hooks|HooksIntoKernel|SystemFeatures)\.swift$/)
     }
 
     @Test func kernelNamesNoFeature() {

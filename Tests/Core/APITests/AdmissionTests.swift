@@ -214,7 +214,7 @@ func keyThatLooksLikeATokenIsAKey(text: String, isAdmitted: Bool) throws {
             continue
         }
         let isLarge = [.createVenue, .readSeatingPlan, .setDrawing].contains(endpoint)
-        let usual = endpoint == .admitGuests ? 256_000 : 64 << 10
+        let usual = [.admitGuests: 256_000, .bookOrders: 1 << 20][endpoint] ?? 64 << 10
         #expect(bodyBytesMax == (isLarge ? 16 << 20 : usual))
     }
 }

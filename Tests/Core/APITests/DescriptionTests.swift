@@ -122,6 +122,7 @@ func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: Describe
             body["blocked"] == .boolean(false) && body["allotment"]?.text != nil
             || body["keep_tickets"] != nil && body["user_id"] == nil
             || endpoint == .hold && body["code"]?.text != nil
+            || endpoint == .bookOrders && body["orders"]?.elements?[0]["seats"] == .array([])
             || isForOtherProgram && body["standby"] ?? body["oldest_change_at"] != nil
         // Safe to skip: no schema can say that these fields contradict the others.
         if contradictsItself { continue }

@@ -38,7 +38,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     ("/users/u/orders", "GET, HEAD"),
     ("/events/e/queue", "PUT, GET, HEAD, POST"), ("/events/e/queue/t", "GET, HEAD"),
     ("/events/e/wishes", "PUT, GET, HEAD, POST"), ("/events/e/wishes/w", "GET, HEAD, DELETE"),
-    ("/events/e/orders", "GET, HEAD"), ("/events/e/payments", "GET, HEAD"),
+    ("/events/e/orders", "GET, HEAD, POST"), ("/events/e/payments", "GET, HEAD"),
     ("/payments/p", "POST"), ("/payments/r/refunded", "POST"), ("/changes", "GET, HEAD"),
     ("/payments/r/payout", "POST"), ("/payments/p/disputes", "POST"),
     ("/payments/webhooks/p", "POST"), ("/healthz", "GET, HEAD"), ("/readyz", "GET, HEAD"),

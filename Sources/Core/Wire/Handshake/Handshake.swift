@@ -80,9 +80,9 @@ extension HandshakeError: CustomStringConvertible {
         case .otherOrigin(let origin):
             "has a log with a different origin (members \(origin)). Compare `members` and `shards` "
                 + "on all nodes. Restore a cluster from the same backup on all nodes, with the "
-                + "same --repair or --open, and again if only some restores set the clock back. To add a "
-                + "node to an existing cluster, or to bring one back to a restored cluster, "
-                + "initialise it with --join"
+                + "same --repair or --open, and again if only some restores set the clock back. "
+                + "To add a node to an existing cluster, or to bring one back to a restored "
+                + "cluster, initialise it with --join"
         case .wrongSecret: "has a different cluster secret"
         case .unexpectedNode(let node): "is or expects node \(node), unlike the configuration"
         case .rejected(let reason): "rejected this node: \(reason)"

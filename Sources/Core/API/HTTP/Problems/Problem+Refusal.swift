@@ -24,6 +24,18 @@ extension Incoming {
         return problem
     }
 
+    /// A suggestion has the fields of a pick as its parameters.
+    private func problem(_ reason: HoldOptionError) -> Problem? {
+        guard endpoint == .suggestSeats else { return reason.problem }
+        if case .unknownSection = reason {
+            return .unprocessable("sections", "names a section that one of the dates lacks")
+        }
+        if case .unknownCategory = reason {
+            return .unprocessable("category", "is not a category of every date")
+        }
+        return reason.problem
+    }
+
     /// The problem for a refusal by the rules.
     func problem(_ refusal: Refusal) -> Problem {
         switch refusal {
@@ -62,11 +74,6 @@ extension Incoming {
                 "must be from \(bounds.minSeconds) to \(bounds.maxSeconds)")
         case .paymentDeclined(let payment): payment.cause.problem
         case .unknownSeat: unknownSeats([])
-        // A suggestion has the fields of a pick as its parameters.
-        case .optionRefused(.unknownSection) where endpoint == .suggestSeats:
-            .unprocessable("sections", "names a section that one of the dates lacks")
-        case .optionRefused(.unknownCategory) where endpoint == .suggestSeats:
-            .unprocessable("category", "is not a category of every date")
         case .pricesInvalid(let reason): reason.problem(in: "prices")
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
@@ -76,7 +83,7 @@ extension Incoming {
             .amountChanged(to: amount, currency, at: endpoint)
         case .eventInvalid(let reason): reason.problem
         case .tooFewSeats(let available): tooFewSeats(available)
-        case .optionRefused(let reason): reason.problem ?? routeGroupProblem(refusal)
+        case .optionRefused(let reason): problem(reason) ?? routeGroupProblem(refusal)
         case .fareInvalid(let reason): reason.problem
         case .refundTooHigh(let max) where endpoint == .refundOrder:
             .unprocessable("amount", "must be at most \(max), which was paid and not refunded")

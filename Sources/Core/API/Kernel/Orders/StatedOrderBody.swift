@@ -70,7 +70,7 @@ extension StatedOrderBody: ListedBody {
         var type, category: String?
 
         mutating func visitFields(_ fields: inout BodyReader) {
-            fields.required("seat_id", &name, .text(.text()))
+            fields.required("seat_id", &name, .id)
             fields.required("amount", &amount, IntegerKind(0...SectionPrice.amountMax))
             fields.nullable("ticket_type", &type, .label)
             fields.nullable("category", &category, .name)
@@ -171,7 +171,7 @@ extension StatedOrderBody: ListedBody {
         var code: TicketCode? { TicketCode(text) }
 
         mutating func visitFields(_ fields: inout BodyReader) {
-            fields.required("seat_id", &seat, .text(.text()))
+            fields.required("seat_id", &seat, .id)
             fields.required("code", &text, .text(.ticketCode))
         }
 

@@ -150,3 +150,16 @@ extension CorrectionRecord: FieldValue {
         try visitor.field("body", &body)
     }
 }
+
+extension BookOrders: CommandRecord {
+    package var kindInLog: CommandKind { .bookOrders }
+
+    package static var blank: Self { BookOrders(event: .blank, orders: []) }
+
+    package mutating func visitFields<V: FieldVisitor>(of _: CommandKind, _ visitor: inout V)
+        throws(V.Failure)
+    {
+        try visitor.field("event_id", &event)
+        try visitor.field("orders", &orders)
+    }
+}

@@ -122,19 +122,6 @@ package enum StatedOrderError: Error, Hashable, Sendable {
 
 // MARK: the log's encoding
 
-extension BookOrders: CommandRecord {
-    package var kindInLog: CommandKind { .bookOrders }
-
-    package static var blank: Self { BookOrders(event: .blank, orders: []) }
-
-    package mutating func visitFields<V: FieldVisitor>(of _: CommandKind, _ visitor: inout V)
-        throws(V.Failure)
-    {
-        try visitor.field("event_id", &event)
-        try visitor.field("orders", &orders)
-    }
-}
-
 extension StatedOrder: FieldValue {
     package static var blank: Self { StatedOrder(.blank, hold: .blank, user: "") }
 

@@ -43,7 +43,7 @@ struct Funding {
             .flatMap { slots[$0].map { accounts[$0].payments.reversed() } ?? [] }
     }
 
-    /// Taking the nearest money first leaves the most for others, because fewer orders can reach it.
+    /// The nearest money is taken first, because fewer other orders can reach it.
     fileprivate mutating func drawFunds() throws(Refusal) {
         for slot in accounts.indices where accounts[slot].worth != 0 {
             var rest = accounts[slot].worth

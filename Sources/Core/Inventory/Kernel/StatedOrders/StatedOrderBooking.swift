@@ -27,8 +27,9 @@ extension EventShard {
         for (merge, index) in zip(plan.merges, indices) {
             cancelled[merge.facts.id] = reduce(index, to: merge, at: now)
         }
-        for (merge, index) in zip(plan.merges, indices) where merge.facts.isReissue {
-            passRebates(toReissue: index)
+        for (merge, index) in zip(plan.merges, indices) where merge.facts.isReissue && !merge.isPaid
+        {
+            passRebates(toReissue: index, merge.facts)
         }
         store(plan.funding, cancelled: cancelled)
         for index in indices { endImpossibleExchanges(ofOrder: index, at: now) }
@@ -181,11 +182,13 @@ extension EventShard {
     }
 
     /// A reissue counts the goodwill refunds for its seats, even those from before it.
-    private mutating func passRebates(toReissue index: OrderIndex) {
-        let row = orders[index].row
-        guard let former = formerOrder(ofHold: row.holdNumber) else { return }
-        let missing = rebate(on: row.seats, ofHold: row.holdNumber) - refunded(ofOrder: index)
-        let amount = min(missing, refunded(ofOrder: former))
+    private mutating func passRebates(toReissue index: OrderIndex, _ facts: StatedOrder) {
+        guard let former = formerOrder(ofHold: orders[index].row.holdNumber) else { return }
+        let known = rebate(on: facts.exchange?.seats ?? [], ofHold: orders[former].row.holdNumber)
+        // The former order's facts may lack what the reissue's seats still show.
+        let own = facts.refunds.filter(\.isGoodwill).reduce(0) { $0 + $1.amount }
+        let shown = facts.seats.reduce(0) { $0 + $1.refunded } - own
+        let amount = min(max(known, shown), refunded(ofOrder: former))
         guard amount > 0 else { return }
         updateOrder(former) { $0.changeTerms { $0.refundedElsewhere -= amount } }
         updateOrder(index) { $0.changeTerms { $0.refundedElsewhere += amount } }
@@ -199,10 +202,11 @@ extension EventShard {
         let (row, slot) = (orders[index].row, holdSlot(ofOrder: index))
         let lost = row.seats.filter { !merge.seats.contains($0) }
         let isReduced = row.status == .confirmed && (merge.seats.isEmpty || !lost.isEmpty)
-        if isReduced, merge.seats.isEmpty {
-            _ = endHold(slot, as: .released, at: now)
-            updateOrder(index) { ($0.status, $0.cancelledAt) = (.cancelled, now) }
-        } else if isReduced {
+        // If an exchange has taken the order's last seats, then the others were cancelled before.
+        let wasEarlier =
+            orders[index].successor.number > 0
+            && !merge.facts.seats.contains { lost.contains($0.seat) }
+        if isReduced, !merge.seats.isEmpty || wasEarlier {
             let share = price(of: lost, ofHold: row.holdNumber, event: row.eventIndex)
             updateHold(slot) { ($0.seats, $0.amount) = (merge.seats, row.amount - share) }
             updateOrder(index) { order in
@@ -210,6 +214,10 @@ extension EventShard {
                 order.cancelledSeats += lost
                 order.changeTerms { $0.history.append(.init(.seatsCancelled(lost), at: now)) }
             }
+        }
+        if isReduced, merge.seats.isEmpty {
+            _ = endHold(slot, as: .released, at: now)
+            updateOrder(index) { ($0.status, $0.cancelledAt) = (.cancelled, now) }
         }
         for refund in merge.facts.refunds { record(refund, forOrder: index, at: now) }
         guard isReduced else { return nil }
