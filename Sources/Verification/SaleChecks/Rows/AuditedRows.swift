@@ -160,3 +160,10 @@ extension HoldRow {
         ]
     }
 }
+
+/// An idempotency key, which is scoped to event and user.
+struct ScopedKey: Hashable {
+    var eventNumber: UInt32
+    var user: String
+    var key: String
+}

@@ -40,7 +40,9 @@ struct FeedAudit {
             case .cancelled: kind = .orderCancelled
             case .pending, .failed: return nil
             }
-            let hasChanged = orders[row.number]?.status != row.status
+            let before = orders[row.number]
+            // Facts can pay for an unpaid order that was cancelled, and cancel it again.
+            let hasChanged = before?.status != row.status || before?.confirmedAt != row.confirmedAt
             let count = changes.feed.count { $0.orderNumber == row.number && $0.kind == kind }
             guard count != (hasChanged ? 1 : 0) else { return nil }
             return Violation(

@@ -5,13 +5,6 @@ package import Primitives
 /// previous row, related changes must be consistent, and buyers must get the organizer's terms. The
 /// audit knows nothing about how the inventory decides.
 package struct ShardAudit {
-    /// An idempotency key, which is scoped to event and user.
-    private struct Key: Hashable {
-        var eventNumber: UInt32
-        var user: String
-        var key: String
-    }
-
     private let shard: ShardID
     private var events: [UInt32: EventRow] = [:]
     /// By event number. Archived events have no seats.
@@ -23,12 +16,12 @@ package struct ShardAudit {
     /// Holds of events that limit a user's seats.
     private var limitedHolds: [UInt32: [UInt64]] = [:]
     private var holds: [UInt64: HoldRow] = [:]
-    private var holdsByKey: [Key: UInt64] = [:]
+    private var holdsByKey: [ScopedKey: UInt64] = [:]
     private var orders: [UInt64: OrderRow] = [:]
     private var payments: [UInt64: PaymentRow] = [:]
     private var refunds: [UInt64: RefundRow] = [:]
     private var paymentsOfOrder: [UInt64: [UInt64]] = [:]
-    private var paymentsByKey: [Key: UInt64] = [:]
+    private var paymentsByKey: [ScopedKey: UInt64] = [:]
     private var refundsOfPayment: [UInt64: Set<UInt64>] = [:]
     private var prices = PriceAudit()
     /// The amounts that the provider reports as taken, which may differ from those requested.
@@ -201,7 +194,7 @@ package struct ShardAudit {
                 !isOver || row.status == .expired || isPaymentKnown && row.status != .held,
                 .endIsFinal, "at \(clock.rawValue) \(before) became \(row)")
         } else {
-            let key = Key(eventNumber: row.eventNumber, user: row.user, key: row.key)
+            let key = ScopedKey(eventNumber: row.eventNumber, user: row.user, key: row.key)
             if let other = holdsByKey.updateValue(row.number, forKey: key) {
                 expect(
                     false, .oneOutcomeAKey, "\(key) holds \(other) and \(row.number)")
@@ -224,7 +217,7 @@ package struct ShardAudit {
     /// until its replay window ends, so that a repeated request gets the same answer.
     private mutating func forget(_ row: HoldRow, _ window: Milliseconds?, at clock: WallTime) {
         holds[row.number] = nil
-        holdsByKey[Key(eventNumber: row.eventNumber, user: row.user, key: row.key)] = nil
+        holdsByKey[ScopedKey(eventNumber: row.eventNumber, user: row.user, key: row.key)] = nil
         guard row.orderNumber == nil else { return }
         let isOver = window.map { (row.endedAt ?? clock) + $0 <= clock } ?? false
         expect(
@@ -242,9 +235,9 @@ package struct ShardAudit {
     }
 
     /// The payment's idempotency key, which is scoped to user and event, regardless of the hold.
-    private func key(of payment: PaymentRow) -> Key? {
+    private func key(of payment: PaymentRow) -> ScopedKey? {
         orders[payment.orderNumber].map {
-            Key(eventNumber: $0.eventNumber, user: $0.user, key: payment.key)
+            ScopedKey(eventNumber: $0.eventNumber, user: $0.user, key: payment.key)
         }
     }
 

@@ -118,10 +118,11 @@ extension Command {
     /// The command without the parts that the leader chooses.
     fileprivate var comparable: Command {
         // A season's dispute is spread over its payments, so each command has only a share of it.
+        // A loss that is less than what was disputed also wins the other shares.
         if case .shard(_, .observeDispute(var report)) = self,
             report.dispute.reference == SeasonShop.dispute
         {
-            (report.payment, report.dispute.amount) = (.blank, 0)
+            (report.payment, report.dispute.amount, report.dispute.status) = (.blank, 0, .open)
             return .shard(.system, .observeDispute(report))
         }
         if case .shard(let shard, .cancelOrder(var cancellation)) = self {

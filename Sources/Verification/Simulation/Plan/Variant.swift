@@ -5,8 +5,6 @@
 //
 // For example, seed 122 is 58 modulo 64, so it has `tills`. It is also 122 modulo 128, so it has
 // `variedTills`.
-//
-// The manual's Simulation.md repeats this table, and `VariantTests` compares the two.
 
 import Inventory
 import NodeCore
@@ -93,7 +91,7 @@ package enum Variant: String, CaseIterable, Sendable {
 }
 
 /// The seeds that leave one of some remainders when they are divided by a modulus.
-package struct Remainders: CustomStringConvertible {
+package struct Remainders {
     private let ranges: [ClosedRange<UInt64>]
     private let modulus: UInt64
 
@@ -107,14 +105,6 @@ package struct Remainders: CustomStringConvertible {
 
     fileprivate func contains(_ seed: UInt64) -> Bool {
         ranges.contains { $0.contains(seed % modulus) }
-    }
-
-    /// The manual's wording, such as "9, 15 modulo 16" or "384 to 511 modulo 512".
-    package var description: String {
-        let values = ranges.map {
-            $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound) to \($0.upperBound)"
-        }
-        return "\(values.joined(separator: ", ")) modulo \(modulus)"
     }
 }
 
@@ -165,6 +155,8 @@ extension Scenario {
             openSalesOften()
         case .statedOrders:
             clientLoad.statesOrders = true
+            // `Books` judges these seeds, and doesn't see the provider's dashboard.
+            clientLoad.usesDashboard = false
             openSalesOften()
         case .seasons: clientLoad.sellsSeasons = true
         case .tornLog: tearsLog = true
