@@ -110,9 +110,20 @@ def test_a_blocked_seat_is_booked_and_stays_off_sale_after_a_cancellation(
         cluster: Cluster, tmp_path: Path) -> None:
     show = Show(cluster, tmp_path, max_seats_per_user=1)
     show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
-    assert "blocked or allotted" in show.load("Order,Seats,Amount\n1,S-A-1 S-A-2,9.00\n")
+    run(*show.command("event", "allot", show.id, "fans", "S-A-3", "--code", "c"))
+    assert "blocked or allotted" in show.load("Order,Seats,Amount\n1,S-A-1 S-A-2 S-A-3,9.00\n")
     show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
-    wait_until(lambda: show.letters().startswith("XA"), "the cancelled seats")
+    wait_until(lambda: show.letters().startswith("XAX"), "the cancelled seats")
+    assert show.ask("GET", f"{show.path}/allotments")["data"][0]["available"] == 1
+
+
+def test_a_large_table_whose_seats_were_all_blocked_keeps_them_so(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show, seats = Show(cluster, tmp_path), [seat_of(number) for number in range(1, 121)]
+    show.ask("POST", f"{show.path}/blocks", {"seat_ids": seats, "blocked": True})
+    assert "120 of the seats are blocked" in show.load(numbered(range(1, 121)))
+    show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
+    wait_until(lambda: show.letters()[0] == "X", "the cancelled seat")
 
 
 @pytest.mark.slow

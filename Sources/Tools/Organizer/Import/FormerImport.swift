@@ -30,14 +30,7 @@ struct FormerImport {
             in: try client.read(eventPath + "/allotments?consistency=linearizable").document
         ).filter { [Self.onSale, Self.blocked, Self.pause].contains($0.name) }
         guard !allotments.isEmpty else { return }
-        for terms in allotments where terms.hasFreeSeats {
-            let code = terms.code.map { "&code=\(percentEncoded($0))" } ?? ""
-            let map = try client.read(
-                "\(eventPath)/seatmap?consistency=linearizable&allotment=\(terms.name)\(code)")
-            keptSeats.formUnion(
-                HallSeats(map.document ?? .null).states
-                    .filter { $1 == .available && hall.states[$0] == .blocked }.keys)
-        }
+        keptSeats = try client.freeSeats(of: allotments, at: eventPath, hall)
         holds = try client.list(eventPath + "/reservations").compactMap(OpenHold.init)
             .filter { $0.hasKey(withPrefix: "import_") }
         keptSeats.formUnion(holds.flatMap(\.seats))

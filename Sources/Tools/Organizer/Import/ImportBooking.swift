@@ -30,11 +30,21 @@ struct ImportBooking {
         }
     }
 
+    /// An allotment keeps its seats while they are sold, so they need no block.
+    private func blockedOutsideAllotments(_ hall: HallSeats) throws -> Set<String> {
+        guard !plan.blockedSeats.isEmpty else { return [] }
+        let eventPath = path("/events", event)
+        let allotments = AllotmentState.all(in: try client.read(eventPath + "/allotments").document)
+        return plan.blockedSeats.subtracting(
+            try client.freeSeats(of: allotments, at: eventPath, hall))
+    }
+
     func run(_ hall: HallSeats) throws {
         if requests.count > 1 {
             let free = requests.flatMap(\.seats).filter { hall.states[$0] == .available }
             try client.setBlocks(free, at: event, ["blocked": .boolean(true)])
         }
+        let blocked = try blockedOutsideAllotments(hall)
         let progress = Progress(isShown: true)
         let line = { @Sendable [total = plan.orders.count] in
             "booked \($0 as Int) of \(total) orders"
@@ -42,7 +52,7 @@ struct ImportBooking {
         defer { if progress.count > 0 { writeToStandardError(line(progress.count) + "\n") } }
         let run = Hex.encode(SecureRandom.bytes(count: 8))
         _ = try client.inParallel(requests, threadsMax: 4) {
-            [event, blocked = plan.blockedSeats, unimported = plan.unimportedSeats]
+            [event, unimported = plan.unimportedSeats]
             request, client in
             do {
                 _ = try client.book(request.orders, at: event, key: "import-\(run)-\(request.line)")
@@ -55,6 +65,7 @@ struct ImportBooking {
                 returned, at: event, ["blocked": .boolean(false), "include_taken": .boolean(true)])
             progress.add(request.orders.count, line)
         }
+        try client.setBlocks(plan.correctedSeats.sorted(), at: event, ["blocked": .boolean(false)])
     }
 }
 
@@ -77,5 +88,24 @@ extension SoldOrder {
             "holder": holder.isEmpty ? nil : .object(holder),
             "metadata": metadata.isEmpty ? nil : .object(metadata), "payments": .array([payment]),
         ])
+    }
+}
+
+extension OrganizerClient {
+    /// The seats that these allotments keep off sale.
+    func freeSeats(of allotments: [AllotmentState], at eventPath: String, _ hall: HallSeats) throws
+        -> Set<String>
+    {
+        var seats: Set<String> = []
+        for terms in allotments where terms.hasFreeSeats {
+            let code = terms.code.map { "&code=\(percentEncoded($0))" } ?? ""
+            let name = percentEncoded(terms.name)
+            let map = try read(
+                "\(eventPath)/seatmap?consistency=linearizable&allotment=\(name)\(code)")
+            seats.formUnion(
+                HallSeats(map.document ?? .null).states
+                    .filter { $1 == .available && hall.states[$0] == .blocked }.keys)
+        }
+        return seats
     }
 }

@@ -26,6 +26,8 @@ struct ImportPlan {
     private(set) var blockedSeats: Set<String> = []
     /// The seats that `holdfast order unimport` has taken off sale.
     private(set) var unimportedSeats: Set<String> = []
+    /// Those of them whose orders the table has, but with other seats.
+    private(set) var correctedSeats: Set<String> = []
     private(set) var errors: [PlanError] = []
     private(set) var notes: [String] = []
 
@@ -73,6 +75,12 @@ struct ImportPlan {
         checkSeats()
         checkSizes()
         assignStandingPlaces(except: Set(lines.keys))
+        let references = Set(orders.map(\.paymentReference))
+        let waiting = sale.orders.filter {
+            $0.isUnimported && !references.contains($0.payment?.reference ?? "")
+        }
+        correctedSeats = unimportedSeats.subtracting(
+            waiting.flatMap(\.listedSeats) + orders.flatMap { $0.tickets.map(\.seat) })
     }
 
     private func correction(of order: OrderState) -> String {
@@ -143,9 +151,9 @@ struct ImportPlan {
     }
 
     /// Whether the seats are blocked for this import, as an interrupted run leaves them: all that
-    /// are left of a table that takes several requests.
+    /// are left of a table that takes several requests, and of which some orders are booked.
     private var isContinuation: Bool {
-        orders.count + imported.count > BookOrders.ordersMax
+        !imported.isEmpty && orders.count + imported.count > BookOrders.ordersMax
             && orders.allSatisfy { order in
                 order.tickets.allSatisfy { $0.isAnyPlace || sale.hall.states[$0.seat] == .blocked }
             }
@@ -167,7 +175,7 @@ struct ImportPlan {
             let unnamed = places.filter { !named.contains($0) }
             var kept = sale.keptSeats.union(unimportedSeats)
             // An interrupted run has blocked the first places that were free.
-            if isContinuation, !imported.isEmpty {
+            if isContinuation {
                 let first = unnamed.prefix { sale.hall.states[$0] != .available }
                 kept.formUnion(first.filter { sale.hall.states[$0] == .blocked })
             }
