@@ -232,7 +232,7 @@ let package = Package(
             path: "Tests/Tools/InspectionTests"),
         .testTarget(
             name: "RepairTests",
-            dependencies: ["Organizer", "NodeDirectory", "Simulation", "TestSupport"],
+            dependencies: ["Organizer", "NodeDirectory", "Simulation"],
             path: "Tests/Tools/RepairTests"),
         .testTarget(
             name: "PaymentProvidersTests", dependencies: ["StripeDescription"],

@@ -43,8 +43,6 @@ final class OrderState: Sendable {
     struct OpenRefund {
         let id: String
         let amount: Int64
-        /// The name of the key that took the payment.
-        let seller: String?
         /// Whether a payout is pending.
         let isOnItsWay: Bool
     }
@@ -122,7 +120,7 @@ final class OrderState: Sendable {
         openRefunds = order.list("open_refunds").map {
             OpenRefund(
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
-                seller: $0.id("seller"), isOnItsWay: $0.id("payout_reference") != nil)
+                isOnItsWay: $0.id("payout_reference") != nil)
         }
     }
 }
@@ -153,7 +151,7 @@ extension OrderState.Payment {
             isExternal: payment.isExternal, method: payment.id("method").map(PaymentMethod.init),
             reference: payment.id("reference"),
             amount: payment.money("amount"), isPayLater: payment["reservation"] != nil,
-            hasSucceeded: payment.paymentStatus ?? .succeeded == .succeeded,
+            hasSucceeded: payment["status"] == nil || payment.paymentStatus == .succeeded,
             disputes: payment.list("disputes").compactMap(Dispute.init))
     }
 }

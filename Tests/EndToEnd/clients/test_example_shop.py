@@ -431,10 +431,10 @@ def test_a_guest_who_logs_in_at_the_checkout_keeps_the_hold_and_gets_the_order(s
 
 
 @pytest.mark.parametrize(("count", "exchange", "names_seats"), [
-    (50, None, True), (51, None, False), (1, {"order_id": "ord_1"}, False)])
+    (38, None, True), (39, None, False), (1, {"order_id": "ord_1"}, False)])
 def test_a_charge_names_its_seats_if_stripe_takes_them(count, exchange, names_seats):
     seats = [f"STALLS-{number:02}" for number in range(count)]
     metadata = money.describe([{"payment": {"payment_id": "pay_1"}, "event_id": "evt_1",
                                 "user_id": "ann", "seat_ids": seats, "exchange": exchange}])
-    named = {"event_id": "evt_1", "user_id": "ann", "seat_ids": " ".join(seats)}
+    named = {"event_id": "evt_1", "user_id": "ann", "seat_ids": json.dumps(seats)}
     assert metadata == {"payment_id": "pay_1"} | (named if names_seats else {})

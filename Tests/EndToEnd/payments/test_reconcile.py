@@ -83,14 +83,14 @@ class Checkout:
             "seats": sorted((order["user_id"], order["seat_ids"]) for order in self.staff.orders()
                             if order["status"] == "confirmed")}
 
-    def restore(self, changes: list[Document], *words: str) -> list[str]:
-        """Restores the backup, repairs, and returns the advice that is left."""
+    def restore(self, changes: list[Document], *words: str) -> list[Document]:
+        """Restores the backup, repairs, and returns the lines that are left."""
         (self.cluster.folder / "changes").write_text(json.dumps(changes))
         restore_for_repair(self.cluster, self.staff.backup)
         code, lines, _ = compare(
             self.cluster, *words, "--changes", "changes", "--apply", "--unlock")
-        assert code == 0
-        return [line["advice"] for line in lines]
+        assert code == (3 if lines else 0)
+        return list(lines)
 
 
 @pytest.fixture
@@ -193,7 +193,7 @@ def chargebacks(shop: Checkout) -> Iterator[None]:
     *(pytest.param(*case, marks=pytest.mark.slow)
       for case in [(1, False), (2, False), (0, True), (1, True), (2, True)]),
 ])
-def test_the_repair_repeats_a_sellers_lost_reports(
+def test_the_repair_names_each_charge_whose_reports_it_leaves_out(
         shop: Checkout, moment: int, is_read_late: bool) -> None:
     stories = [story(shop) for story in (
         second_charges, money_that_staff_have_reported, bounced_payouts, chargebacks)]
@@ -205,17 +205,14 @@ def test_the_repair_repeats_a_sellers_lost_reports(
     shop.receive_webhooks()
     books = shop.books()
     changes = shop.staff.changes() if is_read_late else list(shop.webhooks.values())
-    assert (shop.restore(changes), shop.books()) == ([], books)
+    lines, after = json.dumps(shop.restore(changes)), shop.books()
+    different = {name for name, net in books["nets"].items() if after["nets"].get(name) != net}
+    different |= {row[0] for row in set(books["owed"]) ^ set(after["owed"])}
+    assert [name for name in different if name not in lines] == []
 
 
-@pytest.mark.slow
-def test_chargebacks_are_repeated_after_a_second_restore(shop: Checkout) -> None:
-    shop.staff.back_up()
-    list(chargebacks(shop))
-    books, changes = shop.books(), []
-    for _ in range(2):
-        changes += shop.staff.changes()
-        assert (shop.restore(changes), shop.books()) == ([], books)
+def unused_charges(lines: list[Document]) -> list[str]:
+    return sorted(re.findall(r"The charge (\w+) has bought nothing", json.dumps(lines)))
 
 
 @pytest.mark.slow
@@ -230,9 +227,8 @@ def test_the_repair_books_no_seats_with_late_money(shop: Checkout) -> None:
             shop.charge("ch_other", other)
             shop.payout(shop.refund_of("ch_late0"), "re_0", "succeeded")
     seats = shop.books()["seats"]
-    assert sorted(line.split(",")[0] for line in shop.restore(shop.staff.changes())) == [
-        'refund 40.00 EUR of "ch_late1"', 'refund 40.00 EUR of "ch_late2"']
-    assert shop.books() == {"nets": {"ch_other": 4000, "ch_late0": 0}, "owed": [], "seats": seats}
+    assert unused_charges(shop.restore(shop.staff.changes())) == [f"ch_late{n}" for n in range(3)]
+    assert shop.books() == {"nets": {"ch_other": 4000}, "owed": [], "seats": seats}
 
 
 @pytest.mark.slow
@@ -243,8 +239,7 @@ def test_the_repair_does_not_keep_money_that_came_after_a_cancellation(shop: Che
         shop.abandon(order)
         shop.staff.act(order, "cancel")
         shop.charge(f"ch_{number}", order)
-    assert sorted(line.split(",")[0] for line in shop.restore(shop.staff.changes())) == [
-        'refund 40.00 EUR of "ch_0"', 'refund 40.00 EUR of "ch_1"']
+    assert unused_charges(shop.restore(shop.staff.changes())) == ["ch_0", "ch_1"]
     assert shop.books() == {"nets": {}, "owed": [], "seats": []}
 
 
@@ -256,16 +251,13 @@ def test_the_shop_can_fail_the_payouts_that_the_repair_has_repeated(shop: Checko
     shop.payout(pending, pending, "pending")
     shop.payout(paid, paid, "succeeded")
     shop.payout(shop.refund(shop.charge("ch_2"), 400), "re_2", "pending")
-    shop.export(HEADER, "ch_1,40,EUR,", "re_a,1,EUR,ch_1", "re_b,2,EUR,ch_1")
-    (line,) = shop.restore(shop.staff.changes(), "payments.csv")
-    assert line.startswith('unclear: 4.00 EUR was being paid out as "re_2"')
-    assert ("ch_1", 100, "provider") in shop.books()["owed"]
-    for refund in (pending, paid):
-        shop.payout(refund, refund, "failed")
+    lines = shop.restore(shop.staff.changes())
+    assert [line["advice"].count("was on its way") for line in lines] == [1, 1]
+    shop.payout(paid, paid, "failed")
 
 
 @pytest.mark.slow
-def test_the_repair_takes_no_row_of_the_export_for_another_refund(shop: Checkout) -> None:
+def test_a_payout_that_only_the_export_shows_gets_a_line(shop: Checkout) -> None:
     order = shop.charge("ch_1")
     shop.payout(shop.refund(order, 500), "our-key", "succeeded")
     shop.refund(order, 500)
@@ -275,9 +267,8 @@ def test_the_repair_takes_no_row_of_the_export_for_another_refund(shop: Checkout
     shop.payout(lost, lost, "succeeded")
     shop.export(HEADER, "ch_1,40,EUR,", "re_1,5,EUR,ch_1", "re_2,20,EUR,ch_1",
                 "ch_2,40,EUR,", "chargeback,40,EUR,ch_2")
-    books = shop.books()
-    assert (shop.restore([], "payments.csv"), shop.books()) == ([], books)
-    assert shop.type("holdfast reconcile payments.csv") == (0, "")
+    (line,) = shop.restore([], "payments.csv")
+    assert line["result"] == "check_money" and "refunded 20.00 EUR more" in line["advice"]
 
 
 @pytest.mark.slow

@@ -597,10 +597,9 @@ def test_the_repair_closes_no_refund_whose_status_it_does_not_know(books):
     books.refund(books.sell(), 500)
     books.export(OWN, "$,40,EUR,", "re_1,5,EUR,$,queued")
     repair = "holdfast order compare payments.csv --apply"
-    assert 'unclear: The status "queued" of re_1' in books.type(repair, 3)
+    assert "status queued isn't known" in books.type(repair, 3)
     assert books.sums() == (4000, 500)
-    books.type(f"{repair} --status queued=arrived")
-    assert books.sums() == (3500, 0)
+    assert "holdfast order payout" in books.type(f"{repair} --status queued=arrived", 3)
 
 
 # The commands

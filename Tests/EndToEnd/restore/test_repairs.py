@@ -64,6 +64,48 @@ def test_lost_orders_keep_their_links_payments_and_tickets(tmp_path):
         assert shop.buy(SEATS[9])["status"] == "confirmed"
 
 
+def export_of(shop, order):
+    """A file with the order's charge, which names its seats."""
+    row = ["ch_1", "40.00", "EUR", "", order.get("payment", order).get("payment_id"),
+           order["event_id"], SEATS[0], order["user_id"]]
+    header = "reference,amount,currency,refund_of,payment_id,event_id,seat_ids,user_id"
+    (shop.cluster.folder / "charges.csv").write_text(f"{header}\n{','.join(row)}\n")
+    return "charges.csv"
+
+
+def test_a_checkout_of_the_backup_is_completed_by_its_charge_alone(shop):
+    checkout = shop.sell("checkout", shop.shows[0], SEATS[:1])
+    shop.back_up()
+    restore_for_repair(shop.cluster, shop.backup)
+    assert compare(shop.cluster, export_of(shop, checkout), "--apply")[:2] == (0, [])
+    assert shop.read(checkout)["status"] == "confirmed"
+
+
+def test_a_late_webhook_names_the_order_that_its_charge_has_got(shop):
+    shop.back_up()
+    export = export_of(shop, shop.buy(SEATS[0]))
+    shop.store_webhooks()
+    restore_for_repair(shop.cluster, shop.backup)
+    assert compare(shop.cluster, export, "--apply", "--seller", "shop")[0] == 0
+    _, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply", key="admin-key")
+    assert shop.orders()[0]["order_id"] in line["advice"]
+
+
+@pytest.mark.parametrize("is_goodwill_lost", [False, True])
+def test_a_reissue_that_has_lost_a_seat_still_counts_earlier_goodwill(shop, is_goodwill_lost):
+    order = shop.buy(*SEATS[:2])
+    steps = [lambda: shop.pay_out(shop.act(order, "refunds", amount=1000)["open_refunds"][0]),
+             shop.back_up]
+    for step in reversed(steps) if is_goodwill_lost else steps:
+        step()
+    shop.refund(shop.act(order, "reissue"), "re_1", SEATS[0])
+    before = facts(shop)
+    shop.store_webhooks()
+    restore_for_repair(shop.cluster, shop.backup)
+    assert compare(shop.cluster, "--changes", "hooks", "--apply")[:2] == (0, [])
+    assert facts(shop) == before
+
+
 def test_each_result_has_a_line_and_the_lock_stays_until_it_is_to_end(shop):
     cluster, (show, other) = shop.cluster, shop.shows
     shop.back_up()

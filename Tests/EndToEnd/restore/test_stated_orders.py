@@ -68,7 +68,8 @@ def test_a_paid_order_only_loses_seats_and_keeps_the_rest_as_a_fee(cluster, show
     later = restated(shown, seats=shown["seats"][:1], refunds=[refund])
     for facts in (later, later, restated(shown)):
         merged = book(cluster, show, facts).json["data"][0]
-        assert (merged["seat_ids"], merged["refunded"], merged["refund_owed"]) == (SEATS[:1], 900, 0)
+        assert merged["seat_ids"] == SEATS[:1]
+        assert (merged["refunded"], merged["refund_owed"]) == (900, 0)
     path = f"/orders/{shown['order_id']}"
     assert cluster.ask("POST", f"{path}/refunds", {"amount": 100})["seats"] == shown["seats"][:1]
     assert cluster.ask("POST", f"{path}/cancel", {})["refunded"] == 2000

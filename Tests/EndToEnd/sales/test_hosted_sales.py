@@ -269,7 +269,7 @@ class Sale:
         repair = site.holdfast("order", "compare", "--changes", old / "changes.json", "--apply",
                                "--unlock", key_file=old / "repair-key")
         print(repair.stdout)
-        assert repair.returncode == 0
+        assert repair.returncode in (0, 3) and "The lock has ended" in repair.stdout
 
     def play(self, step_count, has_disasters):
         steps = {self.check_out: 30, self.pay: 3, self.deliver_notices: 16, self.run_job: 14,

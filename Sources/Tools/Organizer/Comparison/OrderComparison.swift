@@ -84,17 +84,16 @@ enum OrderComparison {
             say(findings.map(\.text).joined())
         }
         for id in repair.newOrders { say("\(id) is booked from its charge. Send its tickets.\n") }
-        say(
-            "\(summary); \(repair.restoredCount) orders restored; \(findings.count) lines need your attention\n"
-        )
+        say("\(summary); \(repair.restoredCount) orders restored; ")
+        say("\(findings.count) lines need your attention\n")
         guard applies else { return ExitCode.success }
         if findings.isEmpty || unlocks {
             say(try repair.finish())
             say("Scans since the backup are lost, so those tickets get in once more.\n")
         } else if repair.lock.isHeld {
             say(
-                "Shops and tills stay locked out. Settle these lines with the repair's key, and run "
-                    + "the command again. To go on in spite of them, add --unlock.\n")
+                "Shops and tills stay locked out. Settle these lines with the repair's key, and "
+                    + "run the command again. To go on in spite of them, add --unlock.\n")
         }
         return findings.isEmpty ? ExitCode.success : unfinishedExitCode
     }

@@ -3,8 +3,8 @@ import HTTPProtocol
 import Primitives
 
 // Decodes the changes that `holdfast order compare` reads. A change is one item of `GET /changes`,
-// such as "this order was confirmed". Changes come from the webhooks that a shop has stored, or from
-// `left-out.json`, in which a restore lists the changes after the restored moment.
+// such as "this order was confirmed". Changes come from the webhooks that a shop has stored, or
+// from `left-out.json`, in which a restore lists the changes after the restored moment.
 
 extension ChangeType {
     /// Whether this unknown name could be a type that a later version has added. It can't if it

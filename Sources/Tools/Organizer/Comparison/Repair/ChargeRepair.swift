@@ -185,7 +185,7 @@ struct ChargeRepair {
             if reason == nil { return }
         }
         let advice = reason.map {
-            "Not booked: \($0.hasSuffix(".") ? $0 : $0 + ".") Remove the cause and run the repair "
+            "Not booked: \($0.asSentence) Remove the cause and run the repair "
                 + "again, or refund what is left of it and unblock its seats."
         }
         add(

@@ -65,3 +65,11 @@ struct Finding {
         ])
     }
 }
+
+extension String {
+    /// A refusal's reason on one line, about "it" instead of a place in the request.
+    var asSentence: String {
+        replacing(/\n\s*/, with: " ").replacing(/^orders\[\d+\]\./, with: "its ")
+            .replacing(/^orders\[\d+\]/, with: "it") + (hasSuffix(".") ? "" : ".")
+    }
+}

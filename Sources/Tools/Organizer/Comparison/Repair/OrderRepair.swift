@@ -14,6 +14,8 @@ struct OrderRepair {
     private var known: [String: KnownOrder] = [:]
     /// Why an order's facts weren't sent, or were refused.
     private var obstacles: [String: String] = [:]
+    /// For a lost order, the order that an earlier run has booked from its charge alone.
+    private var standIns: [String: String] = [:]
     /// The orders that this run has changed, or would change.
     private var booked: Set<String> = []
 
@@ -26,8 +28,8 @@ struct OrderRepair {
 
     /// - Returns: also the number of orders that are as they were.
     mutating func run(seller: Seller?) throws -> (findings: [Finding], restoredCount: Int) {
-        try read(records.map(\.id))
         if repair.options.applies { try recordPayouts() }
+        try read(records.map(\.id))
         var waiting = groups(seller: seller)
         if repair.options.applies {
             if !waiting.isEmpty, repair.lock.covers(event) { try releaseOutdatedClaims() }
@@ -35,7 +37,9 @@ struct OrderRepair {
             while case let refused = try book(waiting), refused.count < waiting.count {
                 waiting = refused
             }
-            try read(Array(booked) + records.compactMap { $0.state?.exchange?.order })
+            let released = records.filter { $0.newest.status == .failed }.map(\.id)
+            try read(Array(booked) + released + records.compactMap { $0.state?.exchange?.order })
+            try findStandIns(for: waiting.joined().map(\.record))
         } else {
             booked = Set(waiting.joined().map(\.record.id))
         }
@@ -52,27 +56,29 @@ struct OrderRepair {
 
     /// Records the payouts of the refunds that the backup has as due. This works whatever else has
     /// happened to their orders and their event.
-    private mutating func recordPayouts() throws {
+    private func recordPayouts() throws {
         for record in records {
+            let disputes = record.newest.payments.flatMap(\.disputes)
             for refund in record.refunds + record.leftOutRefunds where refund.status == .succeeded {
-                let disputes = record.newest.payments.flatMap(\.disputes)
                 guard refund.isExternal || refund.method != nil,
                     !disputes.contains(where: { $0.id == refund.reference }),
-                    let open = known[record.id]?.order.openRefunds.first(where: {
-                        $0.id == refund.id
-                    })
+                    let owed = try repair.owedRefund(refund.id)
                 else { continue }
+                // Only a payout by hand has no reference.
+                let reference = refund.reference?.nonEmpty
                 let body: JSONValue = .fields([
-                    "status": .string("succeeded"), "reference": .string(refund.reference ?? ""),
+                    "status": reference.map { _ in .string("succeeded") },
+                    "reference": reference.map(JSONValue.string),
                     "method": refund.method.map(JSONValue.string),
                 ])
+                let target = path(
+                    "/payments", refund.id, reference == nil ? "/refunded" : "/payout")
                 // After a refusal, the refund stays due, and gets a line.
                 _ = try refusal {
                     _ = try client.sendWrite(
-                        .post, path("/payments", refund.id, "/payout"), body.bytes,
-                        headers: open.seller.map { Seller(name: $0).headers } ?? [])
+                        .post, target, body.bytes,
+                        headers: owed.id("seller").map { Seller(name: $0).headers } ?? [])
                 }
-                known[record.id] = try KnownOrder(record.id, client)
             }
         }
     }
@@ -88,7 +94,7 @@ struct OrderRepair {
             obstacles[record.id] = obstacle(to: record, order, hasSeller: seller != nil)
             return obstacles[record.id] == nil
         }
-        for exchange in due.compactMap(\.state?.exchange) where known[exchange.order] == nil {
+        for exchange in due.compactMap(\.state?.exchange) {
             replaced[exchange.order, default: []] += exchange.seats
         }
         var groups: [Group] = []
@@ -171,6 +177,14 @@ struct OrderRepair {
         return refused
     }
 
+    private mutating func findStandIns(for refused: [OrderRecord]) throws {
+        for record in refused where known[record.id] == nil && record.newest.exchange == nil {
+            guard let payment = record.newest.payment?.id.nonEmpty else { continue }
+            standIns[record.id] = try client.listInAllGroups("/orders/search", [("q", payment)])
+                .last?.id("order_id")
+        }
+    }
+
     // MARK: comparing
 
     private func finding(about record: OrderRecord) -> Finding? {
@@ -181,12 +195,19 @@ struct OrderRepair {
         if !repair.options.applies, booked.contains(record.id) {
             return Finding(.lost, "--apply restores it.", order, seats: missing)
         }
+        if let standIn = standIns[record.id] {
+            let advice =
+                "An earlier run without its webhooks has booked its charge as \(standIn). Send the "
+                + "buyer that order's tickets. \(record.summary)."
+            return Finding(.notRestored, advice, order)
+        }
         if let reason = obstacles[record.id] {
             let advice =
                 stored?.order.isBooked == true
                 ? "Repeat that by hand, unless it is your mistake."
-                : "Remove the cause and run the repair again, or settle it with the buyer."
-            let cause = reason.hasSuffix(".") ? reason : reason + "."
+                : "Remove the cause and run the repair again. Or add --unlock, unblock its seats, "
+                    + "and settle it with the buyer."
+            let cause = reason.asSentence
             return Finding(
                 .notRestored, "Not restored: \(cause) \(record.summary). \(advice)", order,
                 seats: missing)
@@ -197,8 +218,8 @@ struct OrderRepair {
             let place = record.isSuccessorElsewhere ? "of another event" : "which the files lack"
             return Finding(
                 .notRestored,
-                "Seats of it were exchanged for \(successor), \(place). \(record.summary). Make "
-                    + "that exchange again with the buyer.", order,
+                "Seats of it were exchanged for \(successor), \(place). \(record.summary). Add "
+                    + "--unlock, unblock the new seats, and make that exchange again.", order,
                 seats: record.isSuccessorElsewhere ? missing : nil)
         }
         if let finding = finding(aboutUnpaid: order, stored?.order) { return finding }
@@ -219,26 +240,31 @@ struct OrderRepair {
         guard stored?.status != .pending || stored?.seats != order.seats else { return nil }
         return Finding(
             .notRestored,
-            "These seats were reserved, to be paid later. Unblock them, and reserve them again.",
+            "These seats were reserved, to be paid later. Add --unlock. Once the event is on sale, "
+                + "unblock them and reserve them again.",
             order, seats: order.seats.filter { stored?.seats.contains($0) != true })
     }
 
     /// The changes of a paid order that facts don't repeat.
     private func edit(of record: OrderRecord, _ stored: OrderState) -> String? {
         let order = record.newest
-        guard stored.status == .confirmed, order.status == .confirmed else { return nil }
-        if record.tickets.isEmpty, booked.contains(record.id), record.hasConfirmation {
+        guard stored.isBooked, stored.status == order.status else { return nil }
+        let isValid = order.status == .confirmed
+        if isValid, record.tickets.isEmpty, booked.contains(record.id), record.hasConfirmation {
             return "It is booked, but the files lack its tickets. Send the buyer the new ones."
         }
-        if order.user != stored.user {
+        if isValid, order.user != stored.user {
             return "It was handed over to this user. Repeat that with `holdfast order give`."
         }
         let isEdited =
             order.holder.details != stored.holder.details || order.metadata != stored.metadata
         let hasNames = !repair.shop.erasedUsers.contains(order.user)
-        return hasNames && isEdited || order.reference != stored.reference
+        guard
+            hasNames && isEdited || order.reference != stored.reference || order.user != stored.user
+        else { return nil }
+        return isValid
             ? "Its holder, reference or metadata was changed. Repeat that, unless it was erased."
-            : nil
+            : "It is cancelled, but has its former user, holder, reference or metadata."
     }
 }
 

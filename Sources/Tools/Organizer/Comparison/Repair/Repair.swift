@@ -30,6 +30,7 @@ final class Repair {
     /// The orders that were booked from a charge alone.
     private(set) var newOrders: [String] = []
     private var events: [String: RestoredEvent] = [:]
+    private var owed: [String: JSONValue]?
 
     init(
         _ client: OrganizerClient, _ changes: [Change], _ charges: [Charge], _ options: Options,
@@ -61,6 +62,15 @@ final class Repair {
     private func event(_ id: String) throws -> RestoredEvent? {
         if events[id] == nil { events[id] = try RestoredEvent(id, client) }
         return events[id]
+    }
+
+    /// The row of `GET /ledger/owed` from before the repair. Nil if the refund wasn't due.
+    func owedRefund(_ id: String) throws -> JSONValue? {
+        if owed == nil {
+            let rows = try client.listInAllGroups("/ledger/owed", [])
+            owed = Dictionary(rows.map { ($0.id("refund_id") ?? "", $0) }) { $1 }
+        }
+        return owed?[id]
     }
 
     /// The key that `--seller` names, which may be one of the event's organization.
