@@ -58,7 +58,7 @@ class Comparison:
         parts = {"stored": self.stored, "changes of prices": self.prices, "idling": self.idling}
         if not self.has_clock:
             del parts["idling"]
-        parts |= {"tasks": self.tasks, "commands": self.commands, "routes": self.requests}
+        parts |= {"tasks": self.tasks, "commands": self.run_commands, "routes": self.requests}
         for title, part in parts.items():
             self.table.heading(title)
             with self.table.attempt(title):
@@ -122,7 +122,7 @@ class Comparison:
                 counts = [Visit(one).count(task) for one in self.sellers]
                 self.table.row(title, [describe(one) for one in counts], marks.of_task(*counts))
 
-    def commands(self) -> None:
+    def run_commands(self) -> None:
         for title, command in (commands.SINGLE | commands.WITH_LINES).items():
             with self.table.attempt(title):
                 if title in commands.SINGLE:
