@@ -46,7 +46,9 @@ struct MembersState: Sendable {
 
     /// Remembers the level of an entry that was just proposed. The entry may not be applied for a
     /// while, and no later one may have a lower level.
-    mutating func didPropose() { levelInLog = featureLevel }
+    /// - Parameter level: the entry's. It is above `featureLevel` if that has fallen while one of
+    ///   the entry's commands was waiting.
+    mutating func didPropose(at level: FeatureLevel) { (levelInLog, featureLevel) = (level, level) }
 
     /// Sets `featureLevel` to the lowest level in the members' last reports, but not below
     /// `appliedLevel`. A member that is down still counts, because it may return with its old

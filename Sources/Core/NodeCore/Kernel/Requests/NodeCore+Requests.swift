@@ -269,14 +269,14 @@ extension NodeCore {
             // least one command, so it then has exactly one.
             let bytesMax = buggify.takes(.batchOfOne) ? 0 : Self.batchBytesMax
             let batch = nextBatch(at: stamp, bytesMax: bytesMax)
-            let count = batch.commands.count
+            let (count, level) = (batch.commands.count, batch.featureLevel)
             let data = batch.encoded(commandBytesMax: min(proposals.bytesGathered, bytesMax))
             do {
                 let position = try raft.propose(data, effects: &raftEffects)
                 // The batch shares the queue's array. Release it, or the next line would copy that.
                 _ = consume batch
                 proposals.proposed(at: position, count: count)
-                members.didPropose()
+                members.didPropose(at: level)
             } catch {
                 // Raft's limit is reached, or this leader is handing over. The commands wait for a
                 // later iteration. If leadership is lost instead, `followRole` answers all of them.
