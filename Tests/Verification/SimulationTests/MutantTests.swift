@@ -261,7 +261,11 @@ import TestSupport
             // acknowledged a compacted entry that the cluster had lost.
             "81004508", "81004545",
             // A share of a season's dispute was taken for another call's report.
-            "2786",
+            "2786", "286727034",
+            // A waiting command raised its entry's level, and the next entry fell back.
+            "286726969",
+            // The checks didn't allow for a provider's foreign money, or for much to archive.
+            "31277", "286726721", "286726758", "286727002",
             // The simulator destroyed two disks of three.
             "81007079",
             // The checks forgot the replay window, and a refund for a purged order.

@@ -51,7 +51,12 @@ struct FinalityCheck {
         guard let answer = call.answer, let through = call.through else { return LogIndex(.max) }
         if case .outcomeUnknown = answer { return LogIndex(.max) }
         // This makes the call's range empty, so it may never take effect.
-        if answer.promisesNothingWasDone { return call.from.next }
+        // A season's dispute takes several commands, and may have made some before it was refused.
+        let hasSteps =
+            if case .write(let write) = call.operation { write.seasonsDispute != nil } else {
+                false
+            }
+        if answer.promisesNothingWasDone, !hasSteps { return call.from.next }
         // The API's one exception: a hold may take effect later if its caller was told that an
         // earlier attempt was lost.
         if case .write(let write) = call.operation, write.isHold, call.isAfterLostAnswer {

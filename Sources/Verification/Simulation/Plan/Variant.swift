@@ -155,8 +155,6 @@ extension Scenario {
             openSalesOften()
         case .statedOrders:
             clientLoad.statesOrders = true
-            // `Books` judges these seeds, and doesn't see the provider's dashboard.
-            clientLoad.usesDashboard = false
             openSalesOften()
         case .seasons: clientLoad.sellsSeasons = true
         case .tornLog: tearsLog = true

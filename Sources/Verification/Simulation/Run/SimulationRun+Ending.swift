@@ -192,7 +192,8 @@ extension SimulationRun {
     /// All that must happen without any requests.
     private mutating func awaitBackgroundWork() {
         let drawWait = scenario.clientLoad.hasWishes ? EntryDraw.beaconTimeout : .zero
-        let end = cluster.time + UInt64((Self.convergenceMax + drawWait).rawValue) * 1_000_000
+        let patience = UInt64((Self.convergenceMax + drawWait).rawValue) * 1_000_000
+        var (end, liveCount) = (cluster.time + patience, Int.max)
         // Archiving is required only if all nodes are up and the clocks were about right. The
         // leader doesn't archive while a node is down, because that node may return on a version
         // without archiving. An event that was created while the clock was an hour ahead becomes
@@ -202,6 +203,9 @@ extension SimulationRun {
             && scenario.clockTolerance < Self.convergenceMax
         while cluster.safety.violations.isEmpty {
             let inventory = cluster.safety.sale.inventory
+            // Events are archived one by one, so each has its own time.
+            let count = sales.count { inventory.stage(of: $0.event) == .live }
+            if count < liveCount { (end, liveCount) = (cluster.time + patience, count) }
             // Finds an event that still has to be archived or cancelled, to free held seats, or to
             // refund its orders.
             let waiting = sales.first { sale in

@@ -75,7 +75,11 @@ package struct SimulationRun {
         }
         participants = scenario.clientLoad.participants(seed: scenario.seed)
         let hasCashiers = scenario.clientLoad.hasCashiers
-        let keepsBooks = hasCashiers || scenario.clientLoad.statesOrders
+        // The books and the bank know only the money that this cluster has asked its provider for.
+        let hasForeignMoney = [Variant.dashboard, .troubledProvider, .restoredCluster].contains {
+            $0.isChosen(by: scenario.seed)
+        }
+        let keepsBooks = hasCashiers || scenario.clientLoad.statesOrders && !hasForeignMoney
         if keepsBooks { cluster.safety.sale.books = Books() }
         if keepsBooks || Variant.bank.isChosen(by: scenario.seed) {
             bank = Bank(
