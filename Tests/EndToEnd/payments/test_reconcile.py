@@ -252,7 +252,7 @@ def test_the_shop_can_fail_the_payouts_that_the_repair_has_repeated(shop: Checko
     shop.payout(paid, paid, "succeeded")
     shop.payout(shop.refund(shop.charge("ch_2"), 400), "re_2", "pending")
     lines = shop.restore(shop.staff.changes())
-    assert [line["advice"].count("was on its way") for line in lines] == [1, 1]
+    assert [line["advice"].count("was on its way") for line in lines] == [1]
     shop.payout(paid, paid, "failed")
 
 

@@ -128,8 +128,8 @@ struct Round {
         }
         for field in fields where fact(field, of: old) != fact(field, of: new) {
             faults.append(
-                "no line says that \(field) of \(old.string("order_id")) was \(old[field] ?? .null), "
-                    + "and is \(new?[field] ?? .null)")
+                "no line says that \(field) of \(old.string("order_id")) was "
+                    + "\(old[field] ?? .null), and is \(new?[field] ?? .null)")
         }
     }
 

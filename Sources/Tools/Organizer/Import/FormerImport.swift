@@ -6,12 +6,12 @@ import SystemIO
 /// What an import of 0.7.0 has stored in an event, which a later import or `unimport` cleans up.
 ///
 /// That version kept seats in two allotments, and booked each order through a hold. It also resumed
-/// a paused event, moved its `on_sale_at` to the end, and kept the former time in a third allotment.
+/// a paused event, moved its `on_sale_at` to the end, and kept the old time in a third allotment.
 struct FormerImport {
     /// Its seats go back on sale. Those of `blocked` were blocked or allotted before the import.
     private static let onSale = "import"
     private static let blocked = "import-blocked"
-    /// Its `closes_at` is the `on_sale_at` that the import has set, and its `code` is the event's own.
+    /// Its `closes_at` is the `on_sale_at` that the import has set, and its `code` is the old one.
     private static let pause = "import-pause"
 
     private let client: OrganizerClient

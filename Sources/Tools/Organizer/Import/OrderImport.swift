@@ -216,9 +216,10 @@ struct OrderImport {
             imported + plan.orders.flatMap { $0.tickets.map(\.seat) })
         guard !left.isEmpty else { return try former.close() }
         Self.report([
-            "\(left.count) seats of an unfinished or mistaken import aren't in this table, and stay "
-                + "off sale. Import their table again. If they aren't sold, run `holdfast event "
-                + "unblock \(shellLine(positionals: [event] + left.sorted()))`, and repeat this import"
+            "\(left.count) seats of an unfinished or mistaken import aren't in this table, and "
+                + "stay off sale. Import their table again. If they aren't sold, run `holdfast "
+                + "event unblock \(shellLine(positionals: [event] + left.sorted()))`, and repeat "
+                + "this import"
         ])
     }
 

@@ -19,7 +19,7 @@ def on_order(verb: str, *words: str) -> Command:
 def pay_out(seller: Seller, *_: object) -> list[str]:
     order = seller.new_order()["order_id"]
     seller.node.send(f"POST /orders/{order}/cancel", {})
-    return ["order", "payout", order]
+    return ["order", "payout", order, f"{2 * PRICE / 100:.2f}"]
 
 
 def write_refunds(seller: Seller, lines: int, file: Path) -> str:

@@ -98,7 +98,8 @@ struct ChargeRepair {
                 let remedy =
                     isDue
                     ? "Record the payout with `holdfast order payout`, or it may be paid again."
-                    : "Ask what it was for, and cancel those seats or use `holdfast order refund --paid`."
+                    : "Ask what it was for, and cancel those seats or use "
+                        + "`holdfast order refund --paid`."
                 advice.append(
                     "The provider has refunded \(charge.money(more)) more than the ledger shows. "
                         + remedy)
@@ -145,8 +146,8 @@ struct ChargeRepair {
             let document = try client.readIfKnown(path("/events", event))
         else {
             let advice =
-                "No order is known for it, and it names no seats that the cluster can sell. If it is "
-                + "for tickets, ask the buyer which, and sell them those or refund it."
+                "No order is known for it, and it names no seats that the cluster can sell. If "
+                + "it is for tickets, ask the buyer which, and sell them those or refund it."
             return add(.notRestored, advice, charge, seats: charge.net > 0 ? nil : [])
         }
         var obstacle = charge.obstacle

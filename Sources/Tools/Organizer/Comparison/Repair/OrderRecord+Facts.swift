@@ -86,8 +86,9 @@ extension OrderRecord {
                 than: stored?.disputes.first { $0.id == dispute.id }?.status)
             {
                 advice.append(
-                    "The dispute \(dispute.id) over \(newest.money(dispute.amount)) of \(payment.id) "
-                        + "is \(dispute.status.rawValue). Record it with `holdfast order dispute`.")
+                    "The dispute \(dispute.id) over \(newest.money(dispute.amount)) of "
+                        + "\(payment.id) is \(dispute.status.rawValue). Record it with "
+                        + "`holdfast order dispute`.")
             }
             let isSecond = !newest.isBooked || payment.id != newest.payment?.id
             if payment.hasSucceeded, isSecond, stored?.hasSucceeded != true {

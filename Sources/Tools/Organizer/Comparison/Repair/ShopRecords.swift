@@ -72,7 +72,7 @@ struct OrderRecord {
     fileprivate let ownRefunds: [Refund]
     /// The refunds for its seats, whichever order's payment they come from.
     private(set) var refunds: [Refund] = []
-    /// Refunds that facts can't state: for a payment with a dispute, or for one that bought nothing.
+    /// Refunds that facts can't state, because their payment is disputed or has bought nothing.
     private(set) var leftOutRefunds: [Refund] = []
     /// The ids of its payments' refunds that came after `state`.
     private let laterRefunds: Set<String>
