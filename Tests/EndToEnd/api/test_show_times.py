@@ -24,6 +24,8 @@ def test_a_show_that_is_over_sells_only_at_the_box_office(site, has_end):
     event = site.make_event(starts_at=in_days(-3), **{"ends_at": in_days(-2)} if has_end else {})
     with refused("not_on_sale"):
         hold(site, event, 1)
+    with refused("not_on_sale"):
+        read(site.client("seller"), f"/seat-suggestions?event_ids={event}&quantity=1")
     site.client("seller").hold(event, key="desk", user_id="desk", seat_ids=["S-A-1"])
     change(site, event, off_sale_at=in_days(1))
     hold(site, event, 2)

@@ -1,0 +1,177 @@
+"""Runs the examples of the API's pages and of the short guides. Longer guides have tests beside
+their subjects."""
+
+import json
+import os
+import re
+import textwrap
+import time
+
+import jwt
+import pytest
+from cluster import ROOT
+from commands import PROGRAMS, run
+from dev import DAY, dev_node
+
+MANUAL = ROOT / "Sources/Documentation"
+
+
+def blocks(page, language):
+    found = re.findall(f"(?s)```{language}\n(.*?) *```", (MANUAL / f"{page}.md").read_text())
+    return [textwrap.dedent(block) for block in found]
+
+
+def bodies(page):
+    """The JSON examples that aren't shortened answers."""
+    return [json.loads(block) for block in blocks(page, "json") if "…}" not in block]
+
+
+class Reader:
+    """Types the examples into a shell, and keeps the ids of the answers in its variables."""
+
+    def __init__(self, node, folder):
+        self.node, self.folder = node, folder
+        self.variables = {"URL": node.url, "KEY": node.keys["admin"]}
+        (folder / "organizer-key").write_text(node.keys["admin"])
+
+    def type(self, block):
+        strict = 'curl() { command curl --fail-with-body "$@"; }\n'
+        path = {"PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOLDFAST_URL": self.node.url}
+        return run("bash", "-euc", strict + block, cwd=self.folder,
+                   env=os.environ | path | self.variables)
+
+    def call(self, page, index=0):
+        return self.remember(json.loads(self.type(blocks(page, "sh")[index])))
+
+    def send(self, method, path, body):
+        path = path.format_map(self.variables)
+        key = None if "idempotency_key" in body else str(time.monotonic_ns())
+        return self.remember(self.node.admin.call(method, path, body, key=key).json)
+
+    def remember(self, answer):
+        self.variables |= {name.upper(): value for name, value in answer.items()
+                           if name.endswith("_id") and isinstance(value, str)}
+        return answer
+
+    def hold(self, *seats):
+        return self.send("POST", "/events/{EVENT_ID}/reservations", {
+            "client_reservation_id": seats[0], "user_id": "u-2", "seat_ids": seats})
+
+    def buy(self):
+        self.call("Reference/API/Holds")
+        return self.call("Reference/API/Payments")
+
+
+@pytest.fixture
+def reader(tmp_path):
+    with dev_node() as node:
+        reader = Reader(node, tmp_path)
+        reader.call("Reference/API/Venues")
+        reader.call("Reference/API/Events")
+        yield reader
+
+
+def test_a_sale_through_the_pages_of_the_api(reader):
+    order = reader.buy()
+    assert (order["status"], order["amount"]) == ("confirmed", 7500)
+    assert reader.call("Reference/API/Orders")["seat_ids"] == ["Z-1"]
+    assert reader.call("Reference/API/Orders", 1)["seat_ids"] == ["Z-2"]
+    [stated] = bodies("Reference/API/Orders")
+    reader.send("POST", "/events/{EVENT_ID}/orders", stated)
+    assert reader.node.ask("GET", "/users/u-17/orders")["data"][0]["seat_ids"] == ["STALLS-A-1"]
+    [ledger] = blocks("Reference/API/Ledger", "sh")
+    assert order["payment_id"] in reader.type(ledger.replace("to=2026", "to=2126"))
+
+
+def test_money_that_a_seller_takes(reader):
+    paid, paying = bodies("Reference/API/Payments")
+    reader.hold("STALLS-A-3")
+    reader.send("POST", "/reservations/{HOLD_ID}/commit", paying)
+    assert reader.call("Reference/API/Payments", 1)["status"] == "confirmed"
+    reader.hold("STALLS-A-1", "STALLS-A-2")
+    assert reader.send("POST", "/reservations/{HOLD_ID}/commit", paid)["status"] == "confirmed"
+    order = reader.send("POST", "/orders/{ORDER_ID}/cancel", {"refund": 4000})
+    reader.remember(order["open_refunds"][0])
+    [payout] = bodies("Reference/API/Ledger")
+    reader.send("POST", "/payments/{REFUND_ID}/refunded", payout)
+    assert reader.node.admin.order(order["order_id"])["refund_owed"] == 0
+
+
+def test_the_door(reader):
+    first, second = (ticket["code"] for ticket in reader.buy()["tickets"])
+    [scan], [scans] = blocks("Reference/API/Door", "sh"), blocks("Reference/API/Door", "json")
+    code = re.search(r'"code": "(\w+)"', scan)[1]
+    assert "STALLS-A-1" in reader.type(scan.replace(code, first))
+    scans = json.loads(scans.replace(code, second))
+    scans["admissions"][0]["admitted_at"] = reader.node.later(0)
+    assert "Z-1" in str(reader.send("POST", "/events/{EVENT_ID}/admissions", scans))
+
+
+def test_prices_categories_and_ticket_types(reader):
+    rows = [{"id": row, "seats": {"from": 1, "to": 12}} for row in "BC"]
+    reader.send("POST", "/venues", {"name": "Large Hall", "sections": [
+        {"id": name, "name": name, "rows": rows} for name in ("STALLS", "BOX")]})
+    prices, categories = bodies("Reference/API/Events")
+    types, pick = bodies("Reference/API/Holds")
+    reader.send("POST", "/events", categories | types | {
+        "name": "Lear", "venue_id": reader.variables["VENUE_ID"], "currency": "EUR",
+        "starts_at": reader.node.later(DAY), "prices": prices})
+    assert reader.hold("STALLS-C-7", "STALLS-C-8", "STALLS-C-1")["amount"] == 15500
+    assert len(reader.send("POST", "/events/{EVENT_ID}/reservations", pick)["seat_ids"]) == 3
+
+
+@pytest.mark.parametrize(("page", "index", "expected"), [
+    ("Reference/API/Events", 1, {"code": "SNOW"}),
+    ("Reference/API/Shop", 0, {"name": "Globe Theatre"}),
+    ("Reference/API/WaitingRoom", 0, {"active_max": 2000}),
+    ("Guides/Keys", 0, {"role": "seller"}),
+    ("Guides/Keys", 1, {"organization": "globe"})])
+def test_a_single_call(reader, page, index, expected):
+    assert expected.items() <= reader.call(page, index).items()
+
+
+def test_a_waiting_list(reader):
+    assert reader.call("Guides/Wishes")["state"] == "open"
+    assert reader.call("Guides/Wishes", 1)["pick"]["quantity"] == 4
+
+
+def test_a_certificate(reader):
+    reader.buy()
+    [lines] = blocks("Guides/Certificates", "sh")
+    assert "STALLS-A-1" in reader.type(lines)
+
+
+def test_a_sale_with_more_buyers_than_seats(reader):
+    [fields] = blocks("Operations/Capacity", "json")
+    reader.send("PATCH", "/events/{EVENT_ID}", json.loads(f"{{{fields}}}"))
+    assert reader.call("Operations/Capacity")["active_max"] == 200
+
+
+def test_a_draw_and_its_check_without_the_program(reader, capsys):
+    node, value = reader.node, "5a" * 32
+    reader.variables["ON_SALE_AT"] = node.later(DAY)
+    reader.send("PATCH", "/events/{EVENT_ID}", {"on_sale_at": reader.variables["ON_SALE_AT"]})
+    reader.call("Guides/Draws")
+    queue = f"/events/{reader.variables['EVENT_ID']}/queue"
+    tickets = [node.ask("POST", queue, {"user_id": f"u-{n}"})["ticket"] for n in range(20)]
+    node.advance(DAY + 20)
+    node.ask("PUT", queue, {"beacon": {"value": value}})
+    draw = node.ask("GET", queue)["draw"]
+    [program] = blocks("Guides/Draws", "python")
+    for place, ticket in enumerate(tickets):
+        exec(program, draw | {"beacon_value": value, "place": place})
+        number = node.ask("GET", f"/queue/{ticket}")["number"]
+        assert capsys.readouterr().out == f"number {number}\n"
+
+
+def test_a_token_of_another_library(start_cluster, monkeypatch):
+    cluster = start_cluster(node_count=1)
+    monkeypatch.chdir(cluster.folder / "node-1")
+    (cluster.folder / "node-1/shop-1-secret").write_text("5a" * 32 + "\n")
+    (cluster.folder / "node-1/shop-1-secret").chmod(0o600)
+    [setting], [program] = blocks("Guides/Buyers", "json"), blocks("Guides/Buyers", "python")
+    cluster.reconfigure('"data_dir"', f'{setting}"data_dir"')
+    names = {"jwt": jwt, "time": time}
+    exec(program, names)
+    hold = cluster.client(names["token"]).hold(cluster.demo_event, key="k", pick={"quantity": 1})
+    assert hold["user_id"] == "customer-17"

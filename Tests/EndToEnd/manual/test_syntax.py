@@ -1,0 +1,45 @@
+"""Every example compiles, also one that needs a provider's account or several machines to run."""
+
+import functools
+import re
+import textwrap
+
+import pytest
+from cluster import ROOT
+from commands import PROGRAMS, attempt, require, run
+
+PAGES = sorted([ROOT / "README.md", *ROOT.glob("Sources/**/*.md"), *ROOT.glob("cluster-*/**/*.md")])
+
+
+def blocks(language):
+    return [textwrap.dedent(block) for page in PAGES
+            for block in re.findall(f"(?s)```{language}\n(.*?) *```", page.read_text())]
+
+
+@pytest.mark.parametrize(("language", "compiler"), [
+    ("sh", ["bash", "-n"]),
+    ("python", ["python3", "-c", "import ast, sys; ast.parse(sys.stdin.read())"]),
+    ("js", ["node", "--check", "--input-type=module"])])
+def test_examples_compile(language, compiler):
+    require("node", "nodejs")
+    assert blocks(language)
+    for block in blocks(language):
+        done = attempt(*compiler, input=block)
+        assert done.returncode == 0, block + done.stdout
+
+
+def test_commands_have_the_options_that_examples_give_them():
+    @functools.cache
+    def help_of(program, *words):
+        return run(PROGRAMS / program, *words, "--help")
+
+    lines = "".join(blocks("sh")).replace("\\\n", "")
+    calls = re.findall(
+        r"(?:^|[ (/])(holdfast(?:-payments|-sim|-stand-in)?) ([a-z-]+)( [a-z]+)?\b([^\n|;#>]*)",
+        lines, re.M)
+    calls = [call for call in calls if " --" in call[3] and call[1] != "holdfast"]
+    assert len(calls) > 40
+    for program, command, subcommand, rest in calls:
+        text = help_of(program, command, *subcommand.split())
+        unknown = [option for option in re.findall(r" (--[a-z-]+)", rest) if option not in text]
+        assert not unknown, f"{program} {command}{subcommand}{rest}"
