@@ -187,14 +187,9 @@ extension DataDirectory {
             return identity.bootstrap.state == source && repairKey == nil
         }
         if record == Self.text(of: source, sales, repairKey) { return true }
-        // The source is the same, but the options differ. Find out which, for the message.
-        let other: SalesAfterRestoration = sales == .paused ? .unchanged : .paused
-        let difference =
-            record == Self.text(of: source, other, repairKey)
-            ? "\(sales == .paused ? "with" : "without") --open" : "with another --repair, or none"
         throw unusable(
-            "was restored from this backup \(difference). To restore it again, first move its "
-                + "contents to a new folder")
+            "was restored from this backup with another choice of --open or --repair. To restore "
+                + "it again, first move its contents to a new folder")
     }
 
     private var existingNodeError: StartError {

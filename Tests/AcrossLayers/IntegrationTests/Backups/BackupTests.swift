@@ -248,10 +248,7 @@ extension ClusterTests {
                 #expect(late.output.contains("was already restored from this backup"))
                 let open = try Program.run(arguments + ["--open"])
                 #expect(open.exitCode == 1)
-                #expect(
-                    open.errors.contains(
-                        "was restored from this backup without --open. To restore it again"),
-                    "\(open.errors)")
+                #expect(open.errors.contains("another choice of --open"), "\(open.errors)")
                 let node = try TestCluster(files, .byOrder)
                 try node.startAll()
                 #expect(try Sale(sale, in: node).taken(at: 1) == [])
