@@ -6,12 +6,15 @@ import os
 import re
 import textwrap
 import time
+import uuid
 
 import jwt
 import pytest
-from cluster import ROOT
+from calls import in_days, read
+from cluster import PATIENCE_SECONDS, ROOT
 from commands import PROGRAMS, run
 from dev import DAY, dev_node
+from holdfast import Client
 
 MANUAL = ROOT / "Sources/Documentation"
 
@@ -29,24 +32,27 @@ def bodies(page):
 class Reader:
     """Types the examples into a shell, and keeps the ids of the answers in its variables."""
 
-    def __init__(self, node, folder):
-        self.node, self.folder = node, folder
-        self.variables = {"URL": node.url, "KEY": node.keys["admin"]}
-        (folder / "organizer-key").write_text(node.keys["admin"])
+    def __init__(self, url, key, folder):
+        self.admin, self.folder = Client([url], key, timeout=PATIENCE_SECONDS), folder
+        self.variables = {"URL": url, "KEY": key, "PATH": f"{PROGRAMS}:{os.environ['PATH']}"}
+        (folder / "organizer-key").write_text(key)
+        venue = blocks("Reference/API/Venues", "sh")[0]
+        event = blocks("Reference/API/Events", "sh")[0]
+        for block in (venue, event):
+            own = block.replace("Idempotency-Key: ", f"Idempotency-Key: {folder.name}-")
+            self.remember(json.loads(self.type(own)))
 
     def type(self, block):
         strict = 'curl() { command curl --fail-with-body "$@"; }\n'
-        path = {"PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOLDFAST_URL": self.node.url}
-        return run("bash", "-euc", strict + block, cwd=self.folder,
-                   env=os.environ | path | self.variables)
+        return run("bash", "-euc", strict + block, cwd=self.folder, env=os.environ | self.variables)
 
     def call(self, page, index=0):
         return self.remember(json.loads(self.type(blocks(page, "sh")[index])))
 
     def send(self, method, path, body):
         path = path.format_map(self.variables)
-        key = None if "idempotency_key" in body else str(time.monotonic_ns())
-        return self.remember(self.node.admin.call(method, path, body, key=key).json)
+        key = None if "idempotency_key" in body else str(uuid.uuid4())
+        return self.remember(self.admin.call(method, path, body, key=key).json)
 
     def remember(self, answer):
         self.variables |= {name.upper(): value for name, value in answer.items()
@@ -62,13 +68,14 @@ class Reader:
         return self.call("Reference/API/Payments")
 
 
+@pytest.fixture(scope="module")
+def cluster(start_cluster):
+    return start_cluster(node_count=1)
+
+
 @pytest.fixture
-def reader(tmp_path):
-    with dev_node() as node:
-        reader = Reader(node, tmp_path)
-        reader.call("Reference/API/Venues")
-        reader.call("Reference/API/Events")
-        yield reader
+def reader(cluster, tmp_path):
+    return Reader(cluster.url, cluster.key, tmp_path)
 
 
 def test_a_sale_through_the_pages_of_the_api(reader):
@@ -78,9 +85,9 @@ def test_a_sale_through_the_pages_of_the_api(reader):
     assert reader.call("Reference/API/Orders", 1)["seat_ids"] == ["Z-2"]
     [stated] = bodies("Reference/API/Orders")
     reader.send("POST", "/events/{EVENT_ID}/orders", stated)
-    assert reader.node.ask("GET", "/users/u-17/orders")["data"][0]["seat_ids"] == ["STALLS-A-1"]
+    assert read(reader.admin, "/users/u-17/orders")["data"][0]["seat_ids"] == ["STALLS-A-1"]
     [ledger] = blocks("Reference/API/Ledger", "sh")
-    assert order["payment_id"] in reader.type(ledger.replace("to=2026", "to=2126"))
+    assert order["payment"]["payment_id"] in reader.type(ledger.replace("to=2026", "to=2126"))
 
 
 def test_money_that_a_seller_takes(reader):
@@ -94,7 +101,7 @@ def test_money_that_a_seller_takes(reader):
     reader.remember(order["open_refunds"][0])
     [payout] = bodies("Reference/API/Ledger")
     reader.send("POST", "/payments/{REFUND_ID}/refunded", payout)
-    assert reader.node.admin.order(order["order_id"])["refund_owed"] == 0
+    assert reader.admin.order(order["order_id"])["refund_owed"] == 0
 
 
 def test_the_door(reader):
@@ -103,8 +110,8 @@ def test_the_door(reader):
     code = re.search(r'"code": "(\w+)"', scan)[1]
     assert "STALLS-A-1" in reader.type(scan.replace(code, first))
     scans = json.loads(scans.replace(code, second))
-    scans["admissions"][0]["admitted_at"] = reader.node.later(0)
-    assert "Z-1" in str(reader.send("POST", "/events/{EVENT_ID}/admissions", scans))
+    scans["admissions"][0]["admitted_at"] = in_days(0)
+    assert reader.send("POST", "/events/{EVENT_ID}/admissions", scans)["admitted"] == 1
 
 
 def test_prices_categories_and_ticket_types(reader):
@@ -115,7 +122,7 @@ def test_prices_categories_and_ticket_types(reader):
     types, pick = bodies("Reference/API/Holds")
     reader.send("POST", "/events", categories | types | {
         "name": "Lear", "venue_id": reader.variables["VENUE_ID"], "currency": "EUR",
-        "starts_at": reader.node.later(DAY), "prices": prices})
+        "starts_at": in_days(1), "prices": prices})
     assert reader.hold("STALLS-C-7", "STALLS-C-8", "STALLS-C-1")["amount"] == 15500
     assert len(reader.send("POST", "/events/{EVENT_ID}/reservations", pick)["seat_ids"]) == 3
 
@@ -137,6 +144,7 @@ def test_a_waiting_list(reader):
 
 def test_a_certificate(reader):
     reader.buy()
+    reader.send("PATCH", "/events/{EVENT_ID}", {"status": "ended"})
     [lines] = blocks("Guides/Certificates", "sh")
     assert "STALLS-A-1" in reader.type(lines)
 
@@ -147,8 +155,14 @@ def test_a_sale_with_more_buyers_than_seats(reader):
     assert reader.call("Operations/Capacity")["active_max"] == 200
 
 
-def test_a_draw_and_its_check_without_the_program(reader, capsys):
-    node, value = reader.node, "5a" * 32
+@pytest.fixture
+def node():
+    with dev_node() as node:
+        yield node
+
+
+def test_a_draw_and_its_check_without_the_program(node, tmp_path, capsys):
+    reader, value = Reader(node.url, node.keys["admin"], tmp_path), "5a" * 32
     reader.variables["ON_SALE_AT"] = node.later(DAY)
     reader.send("PATCH", "/events/{EVENT_ID}", {"on_sale_at": reader.variables["ON_SALE_AT"]})
     reader.call("Guides/Draws")
@@ -160,12 +174,11 @@ def test_a_draw_and_its_check_without_the_program(reader, capsys):
     [program] = blocks("Guides/Draws", "python")
     for place, ticket in enumerate(tickets):
         exec(program, draw | {"beacon_value": value, "place": place})
-        number = node.ask("GET", f"/queue/{ticket}")["number"]
+        number = node.ask("GET", f"{queue}/{ticket}")["number"]
         assert capsys.readouterr().out == f"number {number}\n"
 
 
-def test_a_token_of_another_library(start_cluster, monkeypatch):
-    cluster = start_cluster(node_count=1)
+def test_a_token_of_another_library(cluster, monkeypatch):
     monkeypatch.chdir(cluster.folder / "node-1")
     (cluster.folder / "node-1/shop-1-secret").write_text("5a" * 32 + "\n")
     (cluster.folder / "node-1/shop-1-secret").chmod(0o600)

@@ -75,6 +75,7 @@ def await_copies(machine: Machine, bucket: Path) -> None:
 def follow_from_afar(network: Network) -> None:
     """The backup in another region has a sale as soon as `verify` can look."""
     first, far = network.machines[1], network.switch_on(4)
+    far.run("cp -a /etc/holdfast-backup untouched")
     first.run(FOLLOW_FROM_AFAR)
     index = call(first, 1, "/cluster/status")["commit_index"]
 
@@ -83,7 +84,9 @@ def follow_from_afar(network: Network) -> None:
         return max(map(int, re.findall(r'"last_index":(\d+)', report)), default=0)
 
     wait_until(lambda: last_entry() >= index, "the backup in another region")
-    far.run("systemctl disable --now holdfast-backup; rm -r /var/lib/holdfast-backup")
+    # The machine later plays a new member.
+    far.run("systemctl disable --now holdfast-backup; rm -r {/var/lib,/etc}/holdfast-backup")
+    far.run("mv untouched /etc/holdfast-backup")
     network.cut_power(4)
 
 

@@ -61,7 +61,7 @@ class Shop:
 
     def repair(self):
         """Nobody has paid since the backup."""
-        assert "not_ready" in str(call(self.machine, "/shop", options=""))
+        assert "not_ready" in str(call(self.machine, "/payment-form", options=""))
         export = "echo reference,amount,currency,refund_of >payments.csv"
         assert "is on sale again" in self.machine.run(f"{export}\n{REPAIR}")
 
