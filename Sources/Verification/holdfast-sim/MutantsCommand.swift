@@ -7,7 +7,7 @@ import SystemIO
 /// mutant, is a deliberate mistake in the nodes' code that test builds can switch on.
 struct MutantsCommand {
     static let help = """
-        holdfast-sim mutants [NAME…] [SEED] [--seeds N] [--span MS] [--jobs N]
+        holdfast-sim mutants [NAME…] [SEED] [--seeds N] [--span MS] [--plan PLAN] [--jobs N]
 
         Plants each bug, or only the named ones, and runs seeds from SEED on until one breaks a
         promise. Prints a table with the bug, the number of seeds, the promise and the real time.
@@ -16,6 +16,7 @@ struct MutantsCommand {
 
           --seeds N       give up on a bug after N seeds; 3000 by default
           --span MS       length of each sale, instead of the one that the seed draws
+          --plan PLAN     faults, instead of those that the seed draws; see `run --help`
           --jobs N        processes to run at once; 1 by default
 
         """
@@ -29,7 +30,7 @@ struct MutantsCommand {
         var names: [Mutant] = []
         var rest: [String] = []
         for argument in arguments {
-            if argument.first?.isLetter == true {
+            if argument.first?.isLetter == true, rest.last != "--plan" {
                 names.append(try RunOptions.mutant(argument))
             } else {
                 rest.append(argument)

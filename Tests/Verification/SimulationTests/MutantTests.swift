@@ -15,10 +15,19 @@ import TestSupport
             var seed: UInt64
             /// The length of the sale in milliseconds, or nil to let the seed draw it.
             var span: Int?
+            /// The faults, for a bug that drawn faults show only once in thousands of seeds.
+            var plan: String?
             var testDescription: String { mutant.rawValue }
         }
 
         private static let seedsMax = 40
+
+        /// Each node in turn wakes up to requests, which are followed by news of another leader.
+        private static let lateAwakenings = """
+            at 1000 pause 1 for 1600; at 1000 split 1|2,3 for 1450
+            at 3000 pause 2 for 1600; at 3000 split 2|1,3 for 1450
+            at 5000 pause 3 for 1600; at 5000 split 3|1,2 for 1450
+            """
 
         static let regressions: [Regression] = [
             Regression(mutant: .voteBeforeSync, seed: 1),
@@ -192,7 +201,7 @@ import TestSupport
             Regression(mutant: .changedOrderEvicted, seed: 5),
             Regression(mutant: .evictedOrderUnknown, seed: 5),
             Regression(mutant: .refusalNotConfirmed, seed: 7),
-            Regression(mutant: .refusalOutlivesTerm, seed: 31253),
+            Regression(mutant: .refusalOutlivesTerm, seed: 1, span: 7_000, plan: lateAwakenings),
             Regression(mutant: .readNotConfirmed, seed: 4),
             Regression(mutant: .unknownReportedAsRefused, seed: 20),
             Regression(mutant: .lostAttemptForgotten, seed: 42),
@@ -231,6 +240,7 @@ import TestSupport
                 "\(Self.seedsMax)",
             ]
             if let span = regression.span { arguments += ["--span", "\(span)"] }
+            if let plan = regression.plan { arguments += ["--plan", plan] }
             let result = try SimulationProcess.run(arguments)
             #expect(result.exitCode == 0, "\(result)")
             #expect(result.output.contains("1 of 1 planted bugs are caught."), "\(result)")
