@@ -35,8 +35,8 @@ def test_commands_have_the_options_that_examples_give_them():
 
     lines = "".join(blocks("sh")).replace("\\\n", "")
     calls = re.findall(
-        r"(?:^|[ (/])(holdfast(?:-payments|-sim|-stand-in)?) ([a-z][a-z-]+)( [a-z]+)?\b([^\n|;#>]*)",
-        lines, re.M)
+        r"(?:^|[ (/])(holdfast(?:-payments|-sim|-stand-in)?) ([a-z][a-z-]+)( [a-z]+)?\b"
+        r"([^\n|;#>]*)", lines, re.M)
     calls = [call for call in calls if " --" in call[3] and call[1] != "holdfast"]
     assert len(calls) > 40
     for program, command, subcommand, rest in calls:
