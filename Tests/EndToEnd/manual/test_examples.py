@@ -146,7 +146,7 @@ def test_a_certificate(reader):
     reader.buy()
     reader.send("PATCH", "/events/{EVENT_ID}", {"status": "ended"})
     [lines] = blocks("Guides/Certificates", "sh")
-    assert "STALLS-A-1" in reader.type(lines)
+    assert "has the same certificate" in reader.type(lines)
 
 
 def test_a_sale_with_more_buyers_than_seats(reader):
