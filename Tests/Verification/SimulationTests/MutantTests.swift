@@ -301,6 +301,11 @@ import TestSupport
             "2519",
             // A seller who reported a second charge for a failed order could cancel that order.
             "16524913500593",
+            // Two copies of a season's chargeback took their steps at once, and lost a share more.
+            "912001954",
+            // The audit didn't know what else an entry may do: carry out a scheduled cancellation
+            // after a wish, or state a refund as due beside one that is paid.
+            "912001879", "912001965", "912002029",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

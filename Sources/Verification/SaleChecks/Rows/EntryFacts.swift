@@ -46,6 +46,7 @@ struct EntryFacts {
     /// The orders that commands state facts about, and the ids that their holds may have.
     var statedOrders: Set<OrderID> = []
     var statedHolds: Set<HoldID> = []
+    var statedRefunds: Set<RefundID> = []
     var level = FeatureLevel.current
     var wishing = WishFacts()
     /// Nil if the venue isn't known.
@@ -115,6 +116,7 @@ extension EntryFacts {
             case .shard(_, .bookOrders(let command)):
                 for order in command.orders {
                     statedOrders.formUnion([order.id, order.exchange?.order].compactMap(\.self))
+                    statedRefunds.formUnion(order.refunds.map(\.id))
                     statedHolds.formUnion([order.hold, order.spareHold])
                     exemptFromTurns.formUnion([order.hold, order.spareHold])
                 }

@@ -46,6 +46,7 @@ package struct SaleAudit {
                 delta.changes, facts, inventory)
             for refund in delta.changes.refunds
             where facts.hasOnlyPaidGoodwill == true && !refunds.contains(refund.id)
+                && !facts.statedRefunds.contains(refund.id)
                 && refund.reason == RefundReason.goodwill.rawValue && refund.status == .due
             {
                 violations.append(Violation(.paidOnce, "\(refund) was paid, and is due"))

@@ -109,6 +109,9 @@ struct AuditedLine {
             event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
         // A change that reopens a sale also closes an overdue lobby, and ends that ballot at once.
         let wasOver = isOver(at: entry.clock)
+        // The entry may take wishes before it carries out a scheduled cancellation.
+        let isCancelledNow =
+            !wasOver && event.scheduledCancellation.map { $0.at <= entry.clock } == true
         event = entry.event
         row = entry.rows.lists.last { $0.eventNumber == event.number } ?? row
         formerPrices = hall.prices
@@ -118,7 +121,7 @@ struct AuditedLine {
         var served: [Int: WishRow] = [:]
         for wish in entry.rows.wishes where wish.eventNumber == event.number {
             let index = Int(wish.place)
-            if index == wishes.count { add(wish, entry) }
+            if index == wishes.count { add(wish, entry, isCancelledNow: isCancelledNow) }
             guard check(wish, after: served[index] ?? wishes.dropFirst(index).first, entry) else {
                 return violations
             }
@@ -157,14 +160,14 @@ struct AuditedLine {
 
     // MARK: wishes
 
-    private mutating func add(_ wish: WishRow, _ entry: Entry) {
+    private mutating func add(_ wish: WishRow, _ entry: Entry, isCancelledNow: Bool) {
         let isAsked = entry.facts.wishing.made.contains {
             ($0.user, $0.pick, $0.validUntil) == (wish.user, wish.pick, wish.validUntil)
         }
         expect(isAsked && wish.waits(at: entry.clock), .asAsked, "nobody made \(wish)")
         expect(
-            !entry.isSteady || row.state == .open && !isOver(at: entry.clock), .wishesKeepTimes,
-            "\(wish) was taken, although no wishes are")
+            !entry.isSteady || row.state == .open && (isCancelledNow || !isOver(at: entry.clock)),
+            .wishesKeepTimes, "\(wish) was taken, although no wishes are")
         wishes.append(wish)
     }
 

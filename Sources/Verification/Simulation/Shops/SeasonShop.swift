@@ -116,7 +116,8 @@ struct SeasonCheck {
             guard !isWhole || zip(payments, shares).contains(where: { $0.amount < $1 }) else {
                 continue
             }
-            violations.append(Violation(.disputeIsSpread, "\(named.text) has lost \(shares)"))
+            let what = "\(named.text) has lost \(shares) of \(lost[named] ?? 0)"
+            violations.append(Violation(.disputeIsSpread, what))
         }
         violations.sort { $0.what < $1.what }
     }

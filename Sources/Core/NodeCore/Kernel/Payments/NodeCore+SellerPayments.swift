@@ -61,6 +61,10 @@ extension NodeCore {
         guard isOurs(report.payment), let lookup = inventory.lookup(forSpreading: report) else {
             return whole
         }
+        // A share follows from applied state, so two copies of a report must take turns.
+        for case .plan(let other) in continuations.values where other.disputes(report.dispute) {
+            return .later
+        }
         inventory.indexOrders()
         let organization = inventory.organization(ofPayment: report.payment)
         guard let orders = inventory.orders(foundBy: lookup, in: organization) else {
@@ -167,5 +171,15 @@ extension NodeCore {
         // A planted bug, which only the simulator can switch on.
         plant(.lostProgramDeclines) { hadNoProvider = true }
         return hadNoProvider && takesOwnPayments && !configuration.hasPaymentProgram
+    }
+}
+
+extension WriteOperation {
+    fileprivate func disputes(_ dispute: Dispute) -> Bool {
+        switch self {
+        case .by(_, let write): write.disputes(dispute)
+        case .reportDispute(let report): report.dispute.reference == dispute.reference
+        default: false
+        }
     }
 }
