@@ -176,10 +176,8 @@ extension NodeCore {
 
 extension WriteOperation {
     fileprivate func disputes(_ dispute: Dispute) -> Bool {
-        switch self {
-        case .by(_, let write): write.disputes(dispute)
-        case .reportDispute(let report): report.dispute.reference == dispute.reference
-        default: false
-        }
+        if case .by(_, let write) = self { return write.disputes(dispute) }
+        guard case .reportDispute(let report) = self else { return false }
+        return report.dispute.reference == dispute.reference
     }
 }
