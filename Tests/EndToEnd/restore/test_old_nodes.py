@@ -24,7 +24,7 @@ def restore_third_node(old, name, changes):
         assert count, pattern
     config = model.with_name(f"{name}.json")
     config.write_text(text)
-    run(HOLDFAST, "restore", model.with_name("data"), "--config", config)
+    run(HOLDFAST, "restore", model.with_name("data"), "--config", config, "--open")
     return config
 
 
