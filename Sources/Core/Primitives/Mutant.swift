@@ -323,6 +323,8 @@
     case revokedKeyWorks = "revoked-key-works"
     /// The dispute of a charge for several orders is recorded for one of them.
     case disputeUnspread = "dispute-unspread"
+    /// Two copies of a dispute's report choose their shares at once.
+    case disputeCopiesRace = "dispute-copies-race"
     /// A ticket admits a second guest while the first is inside.
     case admittedTwice = "admitted-twice"
     /// A used ticket is exchanged for one that admits another guest.

@@ -188,6 +188,7 @@ import TestSupport
             Regression(mutant: .erasureEndsEarly, seed: 14),
             Regression(mutant: .revokedKeyWorks, seed: 14),
             Regression(mutant: .disputeUnspread, seed: 2058, span: 5_000),
+            Regression(mutant: .disputeCopiesRace, seed: 912_001_954),
             Regression(mutant: .admittedTwice, seed: 27),
             Regression(mutant: .usedTicketRenewed, seed: 27),
             Regression(mutant: .secondWishTaken, seed: 18),

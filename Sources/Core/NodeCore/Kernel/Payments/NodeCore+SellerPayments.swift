@@ -61,8 +61,10 @@ extension NodeCore {
         guard isOurs(report.payment), let lookup = inventory.lookup(forSpreading: report) else {
             return whole
         }
-        // A share follows from applied state, so two copies of a report must take turns.
-        for case .plan(let other) in continuations.values where other.disputes(report.dispute) {
+        // A share's amount follows from applied state, so two copies of a report must take turns.
+        // The steps of other writes have no amount, and change nothing if they are repeated.
+        for case .plan(let other) in continuations.values
+        where other.disputes(report.dispute) && !Mutant.disputeCopiesRace.isPlanted {
             return .later
         }
         inventory.indexOrders()
