@@ -185,6 +185,12 @@ def check_strangers(port):
             status == 404 and json.loads(answer)["code"] == "not_found",
             f"{path} is 404 for outside clients", (status, answer))
     expect(Client(port).call("GET", "/cluster/status")[0] == 200, "operators can use it")
+    paths = json.loads(Client(port).call("GET", "/openapi.json")[2])["paths"]
+    inside = ("/cluster/", "/metrics", "/keys", "/healthz", "/readyz", "/leaderz", "/pages/")
+    for path in paths.keys() - {"/", "/operate", "/organize", "/door"}:
+        if "get" in paths[path] and "{" not in path and not path.startswith(inside):
+            answers = [Client(port, source).call("GET", path)[0] for source in (OWN, STRANGER)]
+            expect(answers[0] == answers[1], f"{path} is open to outside clients", answers)
     for method, path in [("PUT", "/venues/ven_1/drawing"), ("POST", "/seating-plans")]:
         status = Client(port, STRANGER).call(method, path, "{}" + " " * 70_000)[0]
         expect(status == 401, f"{method} {path} reaches a node, which asks for a key", status)
