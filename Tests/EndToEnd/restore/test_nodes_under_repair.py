@@ -5,7 +5,7 @@ from backups import restore_cluster
 from cluster import Cluster, wait_until
 from edges import in_front_of
 from problems import health, status_of
-from repairs import SEATS, Shop
+from repairs import SEATS, Shop, compare
 
 LIMITS = ", ".join(
     f'{{"calls": "{calls}", "by": "{caller}", "quota": 3, "window_seconds": 3600}}'
@@ -68,3 +68,14 @@ def test_the_lock_stays_a_503_through_an_edge_and_blames_no_node(shop, tmp_path,
             assert (status, "being repaired" in problem["detail"]) == (503, True)
             assert status_of(url, "/changes", key) == 200
     assert edge != "nginx" or "429 : 503" in (tmp_path / "access.log").read_text()
+
+
+def test_an_admins_key_compares_more_charges_than_the_back_office_may_call(shop):
+    restore_with(shop, """"limits": [
+        {"calls": "back_office", "by": "key", "quota": 20, "window_seconds": 3600},
+        {"calls": "orders", "by": "key", "quota": 360000, "window_seconds": 60}]""")
+    rows = "".join(f"ch_{number},40.00,EUR,\n" for number in range(100))
+    (shop.cluster.folder / "charges.csv").write_text(f"reference,amount,currency,refund_of\n{rows}")
+    assert compare(shop.cluster, "charges.csv", "--apply", "--unlock", key="key")[0] == 3
+    status, lines, _ = compare(shop.cluster, "charges.csv", key="admin-key")
+    assert (status, len(lines)) == (0, 100)

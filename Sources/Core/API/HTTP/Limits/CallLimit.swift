@@ -25,8 +25,8 @@ package enum CallClass: String, CaseIterable, Sendable {
     case door
     /// Seats that were held, and haven't been paid for.
     case unpaidSeats = "unpaid_seats"
-    /// The calls that a shop makes for each order: cancellations, refunds, and reading the feed of
-    /// changes. Without a limit of their own, they count as `backOffice`.
+    /// The calls that a shop makes for each order: searches, cancellations, refunds, and reading
+    /// the feed of changes. Without a limit of their own, they count as `backOffice`.
     case orders
     /// Requests to mail lost tickets again. They are limited because each one adds an entry to the
     /// log, whatever email address it names.

@@ -8,8 +8,8 @@ extension RouteGroup {
     static let backOffice = RouteGroup(
         routes: [
             Route(
-                .searchOrders, .get, "/orders/search", for: .seller, "Find orders in all events",
-                [.read, .largeResponse],
+                .searchOrders, .get, "/orders/search", for: .seller, limit: .orders,
+                "Find orders in all events", [.read, .largeResponse],
                 query: [
                     DescribedParameter(
                         "q", .anyText(bytesMin: 1, bytesMax: lookupBytesMax), isRequired: true),
