@@ -117,6 +117,18 @@ def test_a_blocked_seat_is_booked_and_stays_off_sale_after_a_cancellation(
     assert show.ask("GET", f"{show.path}/allotments")["data"][0]["available"] == 1
 
 
+def test_allotted_seats_that_were_taken_back_return_to_their_allotment(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show = Show(cluster, tmp_path)
+    run(*show.command("event", "allot", show.id, "fans", "S-A-1", "S-A-2", "--code", "c"))
+    show.load("Order,Seats,Amount\n1,S-A-1 S-A-2 S-A-3,9.00\n")
+    run(*show.command("order", "unimport", show.id, "--yes"))
+    assert "go on sale: S-A-3" in show.load("Order,Seats,Amount\n1,S-A-2 S-A-4,9.00\n")
+    show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
+    wait_until(lambda: show.letters().startswith("XXAA"), "the cancelled seats")
+    assert show.ask("GET", f"{show.path}/allotments")["data"][0]["available"] == 2
+
+
 def test_a_large_table_whose_seats_were_all_blocked_keeps_them_so(
         cluster: Cluster, tmp_path: Path) -> None:
     show, seats = Show(cluster, tmp_path), [seat_of(number) for number in range(1, 121)]

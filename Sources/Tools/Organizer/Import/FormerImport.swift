@@ -13,6 +13,7 @@ struct FormerImport {
     private static let blocked = "import-blocked"
     /// Its `closes_at` is the `on_sale_at` that the import has set, and its `code` is the old one.
     private static let pause = "import-pause"
+    static let names = [onSale, blocked, pause]
 
     private let client: OrganizerClient
     private let event: JSONValue
@@ -28,7 +29,7 @@ struct FormerImport {
         eventPath = path("/events", EventState(event).id)
         allotments = AllotmentState.all(
             in: try client.read(eventPath + "/allotments?consistency=linearizable").document
-        ).filter { [Self.onSale, Self.blocked, Self.pause].contains($0.name) }
+        ).filter { Self.names.contains($0.name) }
         guard !allotments.isEmpty else { return }
         keptSeats = try client.freeSeats(of: allotments, at: eventPath, hall)
         holds = try client.list(eventPath + "/reservations").compactMap(OpenHold.init)

@@ -16,6 +16,14 @@ struct ImportPlan {
         var lostSeats: [String: [String]] = [:]
         /// The seats that an interrupted import of 0.7.0 has kept or held, and hasn't booked.
         var keptSeats: Set<String> = []
+        /// The allotment that a seat was in before `holdfast order unimport` blocked it.
+        var formerAllotments: [String: String] = [:]
+
+        /// The seats that `holdfast order unimport` has taken off sale.
+        var unimportedSeats: Set<String> {
+            Set(orders.filter(\.isUnimported).flatMap(\.listedSeats))
+                .filter { hall.states[$0] == .blocked }
+        }
     }
 
     /// The orders that are still to be booked, each with definite seats.
@@ -24,7 +32,7 @@ struct ImportPlan {
     private(set) var imported: [OrderState] = []
     /// The seats to book that the organizer has blocked or allotted.
     private(set) var blockedSeats: Set<String> = []
-    /// The seats that `holdfast order unimport` has taken off sale.
+    /// The seats that `holdfast order unimport` has taken off the public sale.
     private(set) var unimportedSeats: Set<String> = []
     /// Those of them whose orders the table has, but with other seats.
     private(set) var correctedSeats: Set<String> = []
@@ -70,8 +78,7 @@ struct ImportPlan {
                 PlanError(line: nil, "an order is only partly taken back; " + correction(of: begun))
             )
         }
-        unimportedSeats = Set(sale.orders.filter(\.isUnimported).flatMap(\.listedSeats))
-            .filter { sale.hall.states[$0] == .blocked }
+        unimportedSeats = sale.unimportedSeats.subtracting(sale.formerAllotments.keys)
         checkSeats()
         checkSizes()
         assignStandingPlaces(except: Set(lines.keys))
@@ -81,6 +88,10 @@ struct ImportPlan {
         }
         correctedSeats = unimportedSeats.subtracting(
             waiting.flatMap(\.listedSeats) + orders.flatMap { $0.tickets.map(\.seat) })
+        if !correctedSeats.isEmpty {
+            let seats = correctedSeats.sorted().joined(separator: ", ")
+            notes.append("these seats were taken back, and go on sale: \(seats)")
+        }
     }
 
     private func correction(of order: OrderState) -> String {

@@ -198,6 +198,14 @@ struct OrderImport {
             sale.lostSeats[booked.id, default: []] +=
                 history?.list("removals").flatMap(\.seatIDs) ?? []
         }
+        if case let seats = sale.unimportedSeats, !seats.isEmpty {
+            let log = try client.list(eventPath + "/log", [("type", "seats.blocked")])
+            let requests = SeatBlock.requests(in: log).filter { SeatBlock($0) != .plain }
+            for case (let seat, .allotment(let name)) in SeatBlock.last(in: requests)
+            where seats.contains(seat) && !FormerImport.names.contains(name) {
+                sale.formerAllotments[seat] = name
+            }
+        }
         return sale
     }
 
@@ -208,6 +216,9 @@ struct OrderImport {
     ) throws {
         let event = sale.event.id
         try former.undoPreparations()
+        for (name, seats) in Dictionary(grouping: sale.formerAllotments, by: \.value) {
+            try client.setBlocks(seats.map(\.key), at: event, ["allotment": .string(name)])
+        }
         if options.sendsMail { try resendTickets(of: plan.imported) }
         try ImportBooking(plan, at: event, sendsMail: options.sendsMail, client).run(sale.hall)
         try former.handOver(plan.imported, to: table)
