@@ -129,6 +129,40 @@ def test_each_result_has_a_line_and_the_lock_stays_until_it_is_to_end(shop):
         shop.seller.call("POST", f"/events/{show}/reservations", body)
 
 
+def test_the_event_stays_paused_until_its_sold_seats_are_taken_out_again(shop):
+    blocks, order = f"/events/{shop.shows[0]}/blocks", shop.buy(SEATS[0])
+    shop.back_up()
+    block = {"seat_ids": SEATS[:2], "blocked": True, "include_taken": True}
+    shop.ask("POST", blocks, block)
+    shop.store_webhooks()
+    restore_for_repair(shop.cluster, shop.backup)
+    repair = shop.cluster.client((shop.cluster.folder / "repair-key").read_text().strip())
+    repair.call("POST", blocks, {"seat_ids": SEATS[1:2], "blocked": True})
+
+    _, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
+    assert f'["{SEATS[0]}"] were blocked with --include-taken' in line["advice"]
+    assert repair.call("POST", blocks, block).json["order_ids"] == [order["order_id"]]
+    assert compare(shop.cluster, "--changes", "hooks", "--apply")[:2] == (0, [])
+
+
+def test_a_dry_run_asks_nobody_for_the_payouts_that_the_repair_records(shop):
+    owed, paid = shop.buy(*SEATS[:2]), shop.buy(*SEATS[2:4])
+    (refund,) = shop.act(owed, "cancel", seat_ids=SEATS[:1])["open_refunds"]
+    shop.back_up()
+    shop.pay_out(refund, "re_1")
+    shop.refund(paid, "re_2", SEATS[2])
+    shop.store_webhooks()
+    restore_for_repair(shop.cluster, shop.backup)
+    rows = [f"ch_{seat},80.00,EUR,\nre_{number},40.00,EUR,ch_{seat}\n"
+            for number, seat in [(1, SEATS[0]), (2, SEATS[2])]]
+    export = shop.cluster.folder / "charges.csv"
+    export.write_text("reference,amount,currency,refund_of\n" + "".join(rows))
+
+    _, lines, _ = compare(shop.cluster, export, "--changes", "hooks")
+    assert [line["result"] for line in lines] == ["lost", "lost"]
+    assert compare(shop.cluster, export, "--changes", "hooks", "--apply")[:2] == (0, [])
+
+
 def test_a_single_node_is_locked_without_any_option(shop):
     shop.back_up()
     output = restore_cluster(shop.cluster, shop.backup, locked=True)

@@ -26,7 +26,8 @@ extension Reconciliation.Difference {
         return "If staff have recorded it under another reference, put that in the file. If it is "
             + "otherwise for an order, send its notice to your shop again, or "
             + run("\(paid) --refund-if-unused")
-            + ". Refund it at the provider only if it has bought nothing"
+            + ". Refund it at the provider only if it has bought nothing, not even a show that "
+            + "history_days has deleted"
     }
 
     private var adviceForMissingCharge: String {
@@ -59,8 +60,10 @@ extension Reconciliation.Difference {
         // Only then does the file prove that the excess isn't a refund that it lacks.
         let returned = payments.sum { $0.amount &- $0.net }
         if returned == 0 || returned == charge.map({ $0.amount &- $0.net }) {
-            return "The buyer was charged \(excess) more than the ledger has. Unless that is a fee "
-                + "or for another order, refund it at the provider, and record nothing"
+            return
+                "The buyer was charged \(excess) more than the ledger has. Unless that is a fee, "
+                + "for another order, or for a show that history_days has deleted, refund it at "
+                + "the provider, and record nothing"
         }
         let record =
             isExternal || payments.contains { !$0.possibleRefunds.isEmpty }

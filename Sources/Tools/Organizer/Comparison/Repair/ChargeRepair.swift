@@ -92,7 +92,10 @@ struct ChargeRepair {
         } else if payments.allSatisfy(\.isExternal) {
             let lost = payments.flatMap(\.disputes).filter { $0.status == .lost }.sum(\.amount)
             // A shop's own list has the chargebacks among the refunds.
-            let more = charge.refunded - orders.sum(\.paidOut) - (charge.isOwn ? lost : 0)
+            let foreseen = Set(charge.names + [charge.reference])
+                .sum { repair.foreseenPayouts[$0] ?? 0 }
+            let more =
+                charge.refunded &- orders.sum(\.paidOut) &- foreseen &- (charge.isOwn ? lost : 0)
             if more > 0 {
                 let isDue = orders.contains { !$0.openRefunds.isEmpty }
                 let remedy =
@@ -147,7 +150,8 @@ struct ChargeRepair {
         else {
             let advice =
                 "No order is known for it, and it names no seats that the cluster can sell. If "
-                + "it is for tickets, ask the buyer which, and sell them those or refund it."
+                + "it is for tickets, ask the buyer which, and book those with POST "
+                + "/events/{id}/orders and this reference. Or refund it."
             return add(.notRestored, advice, charge, seats: charge.net > 0 ? nil : [])
         }
         var obstacle = charge.obstacle

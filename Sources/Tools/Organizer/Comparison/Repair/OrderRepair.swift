@@ -42,6 +42,7 @@ struct OrderRepair {
             try findStandIns(for: waiting.joined().map(\.record))
         } else {
             booked = Set(waiting.joined().map(\.record.id))
+            try foreseePayouts()
         }
         let findings = records.compactMap { finding(about: $0) }
         return (findings, records.count { $0.newest.isBooked } - findings.count(where: isOfBooked))
@@ -54,31 +55,50 @@ struct OrderRepair {
         for (id, order) in zip(ids, found.joined()) { known[id] = order }
     }
 
-    /// Records the payouts of the refunds that the backup has as due. This works whatever else has
-    /// happened to their orders and their event.
+    /// The refunds that were paid out, and that the backup has as due, with their sellers' names.
+    private func lostPayouts(of record: OrderRecord) throws -> [(refund: Refund, seller: String?)] {
+        let disputes = record.newest.payments.flatMap(\.disputes)
+        return try (record.refunds + record.leftOutRefunds).compactMap { refund in
+            guard refund.status == .succeeded, refund.isExternal || refund.method != nil,
+                !disputes.contains(where: { $0.id == refund.reference })
+            else { return nil }
+            return try repair.owedRefund(refund.id).map { (refund, $0.id("seller")) }
+        }
+    }
+
+    /// This works whatever else has happened to the refunds' orders and their event.
     private func recordPayouts() throws {
+        for (refund, seller) in try records.flatMap(lostPayouts) {
+            // Only a payout by hand has no reference.
+            let reference = refund.reference?.nonEmpty
+            let body: JSONValue = .fields([
+                "status": reference.map { _ in .string("succeeded") },
+                "reference": reference.map(JSONValue.string),
+                "method": refund.method.map(JSONValue.string),
+            ])
+            let target = path("/payments", refund.id, reference == nil ? "/refunded" : "/payout")
+            // After a refusal, the refund stays due, and gets a line.
+            _ = try refusal {
+                _ = try client.sendWrite(
+                    .post, target, body.bytes,
+                    headers: seller.map { Seller(name: $0).headers } ?? [])
+            }
+        }
+    }
+
+    /// Keeps a run without `--apply` from asking a person for what `--apply` would record.
+    private mutating func foreseePayouts() throws {
         for record in records {
-            let disputes = record.newest.payments.flatMap(\.disputes)
-            for refund in record.refunds + record.leftOutRefunds where refund.status == .succeeded {
-                guard refund.isExternal || refund.method != nil,
-                    !disputes.contains(where: { $0.id == refund.reference }),
-                    let owed = try repair.owedRefund(refund.id)
-                else { continue }
-                // Only a payout by hand has no reference.
-                let reference = refund.reference?.nonEmpty
-                let body: JSONValue = .fields([
-                    "status": reference.map { _ in .string("succeeded") },
-                    "reference": reference.map(JSONValue.string),
-                    "method": refund.method.map(JSONValue.string),
-                ])
-                let target = path(
-                    "/payments", refund.id, reference == nil ? "/refunded" : "/payout")
-                // After a refusal, the refund stays due, and gets a line.
-                _ = try refusal {
-                    _ = try client.sendWrite(
-                        .post, target, body.bytes,
-                        headers: owed.id("seller").map { Seller(name: $0).headers } ?? [])
-                }
+            let stated = record.refunds.filter {
+                booked.contains(record.id) && $0.status == .succeeded
+                    && known[record.id]?.refunds.contains($0.id) != true
+            }
+            let refunds = try lostPayouts(of: record).map(\.refund) + stated
+            if !refunds.isEmpty, obstacles[record.id] == nil { booked.insert(record.id) }
+            for refund in refunds {
+                let payment = record.newest.payments.first { $0.id == refund.payment }
+                repair.foreseenPayouts[payment?.reference ?? refund.payment, default: 0] &+=
+                    refund.amount
             }
         }
     }

@@ -24,6 +24,8 @@ final class Repair {
     let charges: [Charge]
     let readVenue: @Sendable ([UInt8]) -> Layout?
     var progress = Progress(isShown: true)
+    /// Without `--apply`, the money that it would record as paid out, by the charge's reference.
+    var foreseenPayouts: [String: Int64] = [:]
 
     private(set) var findings: [Finding] = []
     private(set) var restoredCount = 0
@@ -91,7 +93,10 @@ final class Repair {
         var orders = OrderRepair(self, event: id)
         let result = try orders.run(seller: try seller(at: id))
         let hall = edits.contains { $0.type == .seatsBlocked } ? try client.hall(of: id) : nil
-        findings += [event.finding(about: edits, hall)].compactMap(\.self) + result.findings
+        let imported = (shop.orders[id] ?? []).filter { $0.hasConfirmation && $0.newest.isImported }
+        let changed = event.finding(
+            about: edits, hall, importedSeats: Set(imported.flatMap(\.newest.seats)))
+        findings += [changed].compactMap(\.self) + result.findings
         restoredCount += result.restoredCount
     }
 

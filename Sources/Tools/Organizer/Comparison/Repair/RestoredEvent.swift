@@ -49,8 +49,11 @@ struct RestoredEvent {
             headers: status == .paused ? Self.pauser.headers : [])
     }
 
-    /// - Parameter edits: the event's lost changes, oldest first.
-    func finding(about edits: [Change], _ hall: HallSeats?) -> Finding? {
+    /// - Parameters:
+    ///   - edits: the event's lost changes, oldest first.
+    ///   - importedSeats: those of a lost import, which blocks seats only until it has booked them.
+    func finding(about edits: [Change], _ hall: HallSeats?, importedSeats: Set<String>) -> Finding?
+    {
         guard let lost = edits.last?.document["event"] else { return nil }
         var differences = lost.members.filter {
             !Self.derivedFields.contains($0.key) && $0.value != document[$0.key] ?? .null
@@ -58,17 +61,9 @@ struct RestoredEvent {
         if let status = lost.eventStatus, status != intendedStatus {
             differences.append("its status became \(status)")
         }
-        var isBlocked: [String: Bool] = [:]
-        for edit in edits where edit.type == .seatsBlocked {
-            for seat in edit.document.seatIDs {
-                isBlocked[seat] = edit.document["blocked"] == .boolean(true)
-            }
-        }
-        for (wanted, state, verb) in [
-            (true, HallSeats.State.available, "blocked"), (false, .blocked, "unblocked"),
-        ] {
-            let seats = isBlocked.filter { $1 == wanted && hall?.states[$0] == state }.keys.sorted()
-            if !seats.isEmpty { differences.append("\(Self.brief(.texts(seats))) were \(verb)") }
+        if let hall {
+            let blocks = edits.filter { $0.type == .seatsBlocked }.map(\.document)
+            differences += self.differences(SeatBlock.last(in: blocks), hall, importedSeats)
         }
         let others = edits.filter { [.allotmentChanged, .queueChanged].contains($0.type) }
             .filter { edit in
@@ -86,6 +81,28 @@ struct RestoredEvent {
                 + "your mistake, and run the repair again.", event: state.id)
     }
 
+    private func differences(
+        _ wanted: [String: SeatBlock], _ hall: HallSeats, _ importedSeats: Set<String>
+    ) -> [String] {
+        // The map doesn't show that a guest's seat is taken out.
+        let logged = SeatBlock.last(in: SeatBlock.requests(in: log))
+        var seats: [String: [String]] = [:]
+        for (seat, block) in wanted {
+            let verb: String? =
+                switch hall.states[seat] {
+                case .available: block == .lifted ? nil : "blocked"
+                case .blocked: block == .lifted ? "unblocked" : nil
+                case .held, .booked:
+                    block == .plain && logged[seat] != .plain && !importedSeats.contains(seat)
+                        ? "blocked with --include-taken" : nil
+                case nil: nil
+                }
+            if let verb { seats[verb, default: []].append(seat) }
+        }
+        return seats.sorted { $0.key < $1.key }
+            .map { "\(Self.brief(.texts($1.sorted()))) were \($0)" }
+    }
+
     static func finding(aboutLost id: String, _ edits: [Change]) -> Finding {
         let fields = ["name", "venue_id", "starts_at", "currency", "prices"].compactMap { key in
             edits.last?.document["event"]?[key].map { "\(key) \(brief($0))" }
@@ -93,8 +110,8 @@ struct RestoredEvent {
         let known = fields.isEmpty ? "" : " It had \(fields.joined(separator: ", "))."
         return Finding(
             .eventChanged,
-            "It was created after the backup.\(known) Create it with POST /events and this "
-                + "event_id, and run the repair again.", event: id)
+            "It was created after the backup, unless history_days has deleted it.\(known) Create "
+                + "it with POST /events and this event_id, and run the repair again.", event: id)
     }
 
     private static func brief(_ value: JSONValue) -> String {
