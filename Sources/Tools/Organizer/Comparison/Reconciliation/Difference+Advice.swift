@@ -99,8 +99,8 @@ extension Reconciliation.Difference {
             return "check whether the buyer is owed the other \(text(0 &- rest)) of the open "
                 + "refunds. If so, refund that there too, and " + run(payouts)
         }
-        // A refund can't name a payment of another event.
-        if payments.contains(where: { $0.hasMoved && $0.hasSiblings }) {
+        // A refund can't be recorded as paid if its money is in a payment of another event.
+        if payments.contains(where: \.hasMoved) {
             return "pay nothing. The order has moved to another event, so to record the loss, "
                 + run(payouts + [dispute("refund-\(charge?.net ?? 0)", .lost, rest, of: only)])
         }
