@@ -17,7 +17,7 @@ def test_swift_does_a_shops_work_and_logs_a_warning(swift_programs, site):
     output = run(swift_programs / "shop", site.url, site.key, TOKEN_SECRET, site.show(0),
                  site.show(1))
     [warning] = output.splitlines()
-    assert warning.startswith("Holdfast: POST /payments/{id}: ") and '"ch_1"' in warning
+    assert warning.startswith("Holdfast: POST /payments/{id}/disputes: ") and "above" in warning
 
 
 def test_the_released_swift_program_runs_on_the_current_client(swift_programs, site):

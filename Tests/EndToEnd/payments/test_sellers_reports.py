@@ -243,10 +243,7 @@ def test_a_report_books_a_released_hold_but_not_one_whose_price_has_changed(own)
         changed.charge("pi_1", refund_if_unused=False)
 
 
-@pytest.mark.parametrize(("refund_if_unused", "status"), [
-    (True, "failed"), pytest.param(False, "confirmed", marks=pytest.mark.slow)])
-def test_a_debit_for_an_exchange_between_shows_buys_nothing_after_the_show(
-        refund_if_unused, status):
+def test_a_debit_for_an_exchange_between_shows_buys_nothing_after_the_show():
     with dev_node() as dev:
         paid = {"method": "cash", "reference": "R-1", "amount": 4500, "currency": "EUR"}
         old = dev.buy(dev.event(), paid=paid)
@@ -257,11 +254,12 @@ def test_a_debit_for_an_exchange_between_shows_buys_nothing_after_the_show(
         dev.advance(HOUR)
         wait_until(lambda: dev.status(late) == "failed", "the end of the lock")
         dev.advance(3 * DAY)
+        with refused("hold_released"):
+            dev.seller.report_payment(late["payment_id"], "succeeded", "pi_0")
         order = dev.seller.report_payment(late["payment_id"], "succeeded", "pi_1",
-                                          refund_if_unused=refund_if_unused)
-        assert order["status"] == status
-        assert dev.status(old) == ("confirmed" if refund_if_unused else "cancelled")
-        assert [one["amount"] for one in dev.seller.owed_refunds()] == [1500] * refund_if_unused
+                                          refund_if_unused=True)
+        assert (order["status"], dev.status(old)) == ("failed", "confirmed")
+        assert [one["amount"] for one in dev.seller.owed_refunds()] == [1500]
 
 
 def test_a_late_charge_waits_for_review_if_staff_have_booked_the_hold_by_card(own):

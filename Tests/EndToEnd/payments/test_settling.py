@@ -543,9 +543,7 @@ def test_one_charge_for_several_orders_is_settled_by_their_shares(books):
     books.follow("provider has less", ORDER=orders[1]["number"], SHARE="5.00",
                  PAYMENT=orders[1]["payment"]["payment_id"])
     books.export(STRIPE, "ch_1,120,5,eur,Paid,$,115,lost")
-    for order, share in zip(orders, ("40", "35", "40"), strict=True):
-        books.follow("have lost", ORDER=order["number"], PAYMENT=order["payment"]["payment_id"],
-                     DISPUTE_ID="dp_1", SHARE=share)
+    books.follow("have lost", DISPUTE_ID="dp_1")
     books.assert_settled(0)
 
 

@@ -43,15 +43,14 @@ struct SwiftShop {
             order = try await office.reportPayment(
                 payment, succeeded: true, reference: charge, refundIfUnused: true)
         }
-        // Without `refundIfUnused`, a further charge only gets a warning.
-        _ = try await office.reportPayment(payment, succeeded: true, reference: "ch_3")
         let refund = order.openRefunds?.first?.id ?? ""
         for status in ["pending", "succeeded", "failed"] {
             let payout = try await office.reportPayout(refund, status: status, reference: "re_1")
             expect(payout.status, status)
         }
+        // A dispute above its payment gets a warning.
         try await office.reportDispute(
-            payment, status: "open", reference: "dp_1", amount: 4_500, paymentReference: "ch_2")
+            payment, status: "open", reference: "dp_1", amount: 4_600, paymentReference: "ch_2")
         expect(try await office.order(order.id).openRefunds?.first?.waitsFor, "dispute")
     }
 
@@ -74,8 +73,9 @@ struct SwiftShop {
         expect(map.layout?.sections[0].rows?[0].seats[0]?.id, "1")
         expect(try await buyer.seatMap(of: event, withLayout: false).layout, nil)
         expect(try await buyer.paymentForm(of: event).provider, "simulated")
+        let card = PaymentFields(token: "tok_visa", expectedAmount: 9_000)
         while true {
-            let order = try await buyer.pay(for: hold.id, token: "tok_visa", key: "pay")
+            let order = try await buyer.pay(for: hold.id, fields: card, key: "pay")
             if order.status != "pending" { return order }
         }
     }
