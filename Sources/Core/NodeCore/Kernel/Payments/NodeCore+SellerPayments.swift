@@ -63,8 +63,8 @@ extension NodeCore {
         }
         // A share's amount follows from applied state, so two copies of a report must take turns.
         // The steps of other writes have no amount, and change nothing if they are repeated.
-        for case .plan(let other) in continuations.values
-        where other.disputes(report.dispute) && !Mutant.disputeCopiesRace.isPlanted {
+        for case .plan(let other) in continuations.values where other.disputes(report.dispute) {
+            if Mutant.disputeCopiesRace.isPlanted { continue }
             return .later
         }
         inventory.indexOrders()
