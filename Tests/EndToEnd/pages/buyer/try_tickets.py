@@ -137,8 +137,9 @@ def test_an_open_ticket_follows_its_halls_zone_and_address(browser, cluster):
         # The browser may keep the venue's document, but not the event's.
         cluster.ask("PATCH", venue, {"address": "2 New Road", "time_zone": "America/Chicago"})
         page.evaluate("dispatchEvent(new Event('online'))")
-        see(page, "at 18:00")
         see(page, "2 New Road")
+        # The show keeps the hour that it was sold for, which is no longer the zone's.
+        see(page, "at 19:00 GMT-0?5")
         cluster.ask("PATCH", venue, {"name": "The Rose"})
         page.evaluate("venue => fetch(venue, {cache: 'reload'}).then(one => one.text())", venue)
         page.evaluate("dispatchEvent(new Event('online'))")
