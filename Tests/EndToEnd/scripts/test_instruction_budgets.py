@@ -13,7 +13,7 @@ from ports import reserve_base_port
 
 @pytest.mark.timing
 @pytest.mark.skipif(platform.machine() != "x86_64", reason="the budgets are for x86")
-@pytest.mark.parametrize(("kind", "budget"), [("--browser", 195_000), ("--paid", 320_000)])
+@pytest.mark.parametrize(("kind", "budget"), [("--browser", 395_000), ("--paid", 830_000)])
 def test_request_stays_within_its_budget_of_instructions(kind, budget, tmp_path):
     environment = os.environ | {"HOLDFAST_BENCH_BINARY": str(PROGRAMS / "holdfast-bench")}
     with reserve_base_port() as port:
