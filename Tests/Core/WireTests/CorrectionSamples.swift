@@ -48,6 +48,7 @@ extension CommandSamples {
             (seat.refunded, seat.type, seat.category) = (1, "child", "Premium")
             var payment = StatedOrder.Payment(id(6), amount: 7)
             (payment.method, payment.reference, payment.seller) = ("card", "ch", "shop")
+            payment.isPayLater = true
             var refund = StatedOrder.Refund(id(8), of: id(6), amount: 1)
             (refund.isGoodwill, refund.paid) = (true, PaidRefund(method: "cash", reference: "re"))
             var order = command.orders[0]

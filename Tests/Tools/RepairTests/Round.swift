@@ -116,17 +116,9 @@ struct Round {
     private mutating func compare(_ old: JSONValue, _ new: JSONValue?) {
         let fields = [
             "hold_id", "user_id", "status", "seat_ids", "seats", "amount", "refunded",
-            "refund_owed",
-            "holder", "reference", "exchange", "payment", "seller", "moved_to",
+            "refund_owed", "holder", "reference", "exchange", "payment", "seller", "moved_to",
         ]
-        // Facts have a payment's money, and not whether it began as a pay-later order.
-        func fact(_ field: String, of order: JSONValue?) -> JSONValue? {
-            guard field == "payment", let members = order?[field]?.members else {
-                return order?[field]
-            }
-            return .object(members.filter { $0.key != "reservation" })
-        }
-        for field in fields where fact(field, of: old) != fact(field, of: new) {
+        for field in fields where old[field] != new?[field] {
             faults.append(
                 "no line says that \(field) of \(old.string("order_id")) was "
                     + "\(old[field] ?? .null), and is \(new?[field] ?? .null)")

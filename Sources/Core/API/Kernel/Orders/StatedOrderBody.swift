@@ -92,6 +92,7 @@ extension StatedOrderBody: ListedBody {
         var id: PaymentID?
         var amount: Int64 = 0
         var provider, method, reference, seller, organization: String?
+        var isPayLater: Bool?
 
         mutating func visitFields(_ fields: inout BodyReader) {
             fields.nullable("payment_id", &id, ResourceIDKind<PaymentKind>())
@@ -100,6 +101,7 @@ extension StatedOrderBody: ListedBody {
             fields.nullable("reference", &reference, .id)
             fields.nullable("seller", &seller, .id)
             fields.nullable("seller_organization", &organization, .id)
+            fields.nullable("reservation", &isPayLater, .flag)
             fields.required("amount", &amount, IntegerKind(0...StatedOrder.amountMax))
         }
 
@@ -108,6 +110,9 @@ extension StatedOrderBody: ListedBody {
         var flaw: (field: String, message: String)? {
             if provider == PaymentRow.moved || provider == PaymentRow.own {
                 return ("provider", "must be external, or the provider that took the money")
+            }
+            if isPayLater == true, provider ?? PaymentRow.external != PaymentRow.external {
+                return ("reservation", "needs a payment that a seller has taken")
             }
             return organization != nil && seller == nil ? ("seller", "is missing") : nil
         }
@@ -118,6 +123,7 @@ extension StatedOrderBody: ListedBody {
             facts.provider = provider ?? (amount == 0 && method == nil ? "" : PaymentRow.external)
             (facts.method, facts.reference) = (method ?? "", reference ?? "")
             facts.seller = seller.map { Owner(name: $0, organization: organization).text }
+            facts.isPayLater = isPayLater == true
             return facts
         }
     }

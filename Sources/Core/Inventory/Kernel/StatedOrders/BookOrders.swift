@@ -42,6 +42,8 @@ package struct StatedOrder: Hashable, Sendable {
         package var reference = ""
         /// As `Owner.text`. Nil for the key that sends the command.
         package var seller: String?
+        /// Whether it has paid for a pay-later order.
+        package var isPayLater = false
 
         package init(_ id: PaymentID, amount: Int64) {
             self.id = id
@@ -169,6 +171,7 @@ extension StatedOrder.Payment: FieldValue {
         try visitor.field("method", &method)
         try visitor.field("reference", &reference)
         try visitor.field("seller", &seller)
+        try visitor.field("reservation", &isPayLater)
     }
 }
 

@@ -133,6 +133,7 @@ extension EventShard {
             row.amount = payment.amount
             row.seller = payment.seller ?? row.seller
             if !payment.method.isEmpty { row.method = payment.method }
+            if payment.isPayLater, row.reservedUntil == nil { row.reservedUntil = row.deadline }
         }
         settle(index, as: .succeeded, payment.reference, at: now)
         postCapture(of: payment.amount, to: index, at: now)

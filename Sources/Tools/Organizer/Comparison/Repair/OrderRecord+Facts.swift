@@ -42,6 +42,7 @@ extension OrderRecord {
             "amount": payment == nil ? .integer(0) : payment?.amount.map(JSONValue.integer),
             "seller": seller.map { .string($0.name) },
             "seller_organization": seller?.organization.map(JSONValue.string),
+            "reservation": payment?.isPayLater == true ? .boolean(true) : nil,
         ])
     }
 
