@@ -58,7 +58,7 @@ def test_a_comparison_says_which_charges_it_cannot_reach(cluster, tmp_path):
     (tmp_path / "charges.json").write_text(json.dumps({"data": [charge]}))
     words = ["order", "compare", tmp_path / "charges.json"]
     assert "1 of the charges are NOT compared" in holdfast(cluster, *words, port=1).stdout
-    assert "1 lines need your attention" in holdfast(cluster, *words).stdout
+    assert "1 line needs your attention" in holdfast(cluster, *words).stdout
 
 
 def test_a_user_is_erased_in_every_group_or_the_command_names_the_rest(cluster):

@@ -85,7 +85,8 @@ enum OrderComparison {
         }
         for id in repair.newOrders { say("\(id) is booked from its charge. Send its tickets.\n") }
         say("\(summary); \(repair.restoredCount) orders restored; ")
-        say("\(findings.count) lines need your attention\n")
+        say(findings.count == 1 ? "1 line needs" : "\(findings.count) lines need")
+        say(" your attention\n")
         guard applies else { return ExitCode.success }
         if findings.isEmpty || unlocks {
             say(try repair.finish())

@@ -158,7 +158,7 @@ struct ImportPlan {
         guard !blockedSeats.isEmpty else { return }
         notes.append(
             "\(blockedSeats.count) of the seats are blocked or allotted. If their orders are "
-                + "cancelled later, the seats stay blocked")
+                + "cancelled later, the seats are blocked or allotted again")
     }
 
     /// Whether the seats are blocked for this import, as an interrupted run leaves them: all that
