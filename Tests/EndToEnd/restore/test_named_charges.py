@@ -64,7 +64,7 @@ def test_paid_seats_come_back_from_stripes_export_alone(tmp_path: Path, form: st
         repair = ["order", "compare", export, "--apply", "--seller", "seller"]
         key = tmp_path / "repair-key"
         done = site.holdfast(*repair, key_file=key)
-        assert done.returncode == 3 and "1 lines need" in done.stdout, done.stdout
+        assert done.returncode == 3 and "1 line needs" in done.stdout, done.stdout
         assert "of it was refunded" in done.stdout and "Send its tickets" in done.stdout
         assert site.holdfast(*repair, "--unlock", key_file=key).returncode == 3
 

@@ -200,7 +200,7 @@ def test_the_printed_command_leaves_the_mistake_out_and_removals_stay(shop):
 
     words = shlex.split(re.search(r"holdfast (order compare --honour .*)", output)[1])
     done = subprocess.run([HOLDFAST, *words, "--unlock"], capture_output=True, text=True)
-    assert done.returncode == 3 and "1 lines need" in done.stdout, done.stdout + done.stderr
+    assert done.returncode == 3 and "1 line needs" in done.stdout, done.stdout + done.stderr
     orders = [shop.read(order) for order in (victim, later, erased, forgotten)]
     assert [(order["status"], "holder" in order) for order in orders] == [
         ("confirmed", True), ("confirmed", True), ("confirmed", False), ("confirmed", False)]
