@@ -71,7 +71,8 @@ package struct Inventory: Sendable {
 
     /// Applies the next command of the entry. If the shard is already past the entry, the answer is
     /// `.done`, because nobody waits for it.
-    package mutating func apply(_ command: Command) -> Outcome {
+    /// - Parameter isAwaited: if false, a new hold's answer may be `.done` too, to save its view.
+    package mutating func apply(_ command: Command, isAwaited: Bool = true) -> Outcome {
         guard let entry else { invariantFailure("INV-44: a command outside of an entry") }
         switch command {
         case .system(let command):
@@ -100,7 +101,7 @@ package struct Inventory: Sendable {
             #endif
             let now = max(eventShards[index].clock, entry.stamp)
             let scope = EntryScope(
-                index: entry.index, level: entry.level, venues: system.venues)
+                index: entry.index, level: entry.level, venues: system.venues, isAwaited: isAwaited)
             let outcome = eventShards[index].apply(command, at: now, scope)
             // An event was created or changed (`.first` means that this is no replay), so update
             // the catalog that lists the events of all shards.

@@ -37,7 +37,7 @@ extension Inventory {
                 return
             }
             beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
-            for command in batch.commands { _ = apply(command) }
+            for command in batch.commands { _ = apply(command, isAwaited: false) }
             endEntry()
         }
     }
@@ -140,22 +140,22 @@ extension NodeCore {
         for (offset, command) in batch.commands.enumerated() {
             record(applying: (entry.index, offset))
             let isRepeat = repeatsRefundReport(command)
-            let outcome = applyToInventory(command)
+            let isNamed = namedCalls.first?.offset == offset
+            let outcome = applyToInventory(command, isAwaited: waiters != nil || isNamed)
             // `follow` starts and ends calls to the payment provider, and reports to the operator.
             if !isRepeat { follow(command, outcome, isOwn: isOwn, &effects) }
-            if namedCalls.first?.offset == offset {
-                calls.record(outcome, of: CallID(namedCalls.removeFirst().id))
-            }
+            if isNamed { calls.record(outcome, of: CallID(namedCalls.removeFirst().id)) }
             if let waiters { deliver(outcome, to: waiters[offset], &effects) }
         }
         inventory.endEntry()
         return true
     }
 
-    @inline(__always) private mutating func applyToInventory(_ command: Command) -> Outcome {
+    @inline(__always)
+    private mutating func applyToInventory(_ command: Command, isAwaited: Bool) -> Outcome {
         // A planted bug, which only the simulator can switch on.
         if Mutant.ownReplayWindow.isPlanted { return inventory.apply(withOwnReplayWindow(command)) }
-        return inventory.apply(command)
+        return inventory.apply(command, isAwaited: isAwaited)
     }
 
     /// For the planted bug.

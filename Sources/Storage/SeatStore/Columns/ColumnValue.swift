@@ -165,6 +165,7 @@ extension Int64: ColumnElement {
 
 extension SeatIndex: ColumnElement {
     static func bind(_ list: [SeatIndex], to statement: Statement) {
+        guard !list.isEmpty else { return statement.bind(constant: "[]") }
         list.map { Int64($0.rawValue) }.bind(to: statement)
     }
     static func list(from row: Statement) throws(StoreError) -> [SeatIndex] {

@@ -29,7 +29,10 @@ enum TermsTables: TableGroup {
         try column("hold_no", &row.holdNumber, .key)
         try column("allotment_no", &row.pool)
         try column("exchanged_order", &row.exchangedOrder)
-        try column("exchanged_seats", &row.exchangedSeats)
+        // Assigning them would unpack and compare all rare fields, for each hold with a name.
+        var seats = row.exchangedSeats
+        try column("exchanged_seats", &seats)
+        if !seats.isEmpty { row.exchangedSeats = seats }
     }
 
     private static let orderTerms = Table(

@@ -138,7 +138,10 @@ extension HoldSeats {
             try visitor.field("", &options.move)
             try visitor.field("", &options.inherited)
             try visitor.field("fares", &options.fares)
+            // Only reading changes them, and assigning them allocates.
+            var annotations = self.annotations
             try visitor.field("", &annotations)
+            if !isAnnotated { self.annotations = annotations }
             try visitor.require(
                 // Only a move to another event inherits annotations, and a move can't also be an
                 // exchange.

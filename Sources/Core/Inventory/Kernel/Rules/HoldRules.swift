@@ -49,7 +49,7 @@ extension EventShard {
     /// - Parameter isRequested: false if a feature makes the hold, and no client has asked for it.
     mutating func performHold(
         _ command: HoldSeats, _ plan: HoldPlan, at now: WallTime, isRequested: Bool = true
-    ) -> Outcome {
+    ) -> HoldSlot {
         let index = plan.eventIndex
         let seats = plan.details.seatList
         let featureRecord = prepareHold(command, plan, isRequested: isRequested, at: now)
@@ -61,7 +61,7 @@ extension EventShard {
         schedule(slot)
         if let replaced = plan.terms?.replaced { endReplaced(replaced, by: slot, at: now) }
         advanceRevisions()
-        return .hold(view(ofHold: slot, at: now), .first)
+        return slot
     }
 
     /// The answer if the key was used before. A hold that has ended is never made again.

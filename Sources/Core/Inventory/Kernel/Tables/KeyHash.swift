@@ -61,3 +61,16 @@ enum KeyHash {
             return UInt8(truncatingIfNeeded: hash.finalize())
         })
 }
+
+/// A dictionary's key that clients can't choose: a row's number, or a strong hash of their text.
+struct MixedKey: Hashable {
+    private let value: UInt128
+    init(_ value: UInt128) { self.value = value }
+
+    // swift-format-ignore: NoLeadingUnderscores
+    /// `Dictionary` calls this instead of SipHash.
+    func _rawHashValue(seed: Int) -> Int {
+        let folded = UInt64(truncatingIfNeeded: value ^ value >> 64)
+        return Int(truncatingIfNeeded: mix64(folded ^ UInt64(truncatingIfNeeded: seed)))
+    }
+}

@@ -61,15 +61,16 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
 /// Rising numbers or indexes, by a hash of their user. Most users have only one, which then needs
 /// no allocation.
 struct NumbersByUser<Number: Comparable & Sendable>: Sendable {
-    private var single: [UInt128: Number] = [:]
-    private var several: [UInt128: SortedNumbers<Number>] = [:]
+    private var single: [MixedKey: Number] = [:]
+    private var several: [MixedKey: SortedNumbers<Number>] = [:]
 
     subscript(user: UInt128) -> ArraySlice<Number> {
-        single[user].map { [$0] } ?? several[user]?.numbers ?? []
+        single[MixedKey(user)].map { [$0] } ?? several[MixedKey(user)]?.numbers ?? []
     }
 
     /// - Returns: whether the user has other numbers.
     @discardableResult mutating func insert(_ number: Number, for user: UInt128) -> Bool {
+        let user = MixedKey(user)
         // The result is only nil if the user isn't in `several`.
         if several[user]?.insert(number) != nil { return true }
         guard let other = single.updateValue(number, forKey: user) else { return false }
@@ -79,6 +80,7 @@ struct NumbersByUser<Number: Comparable & Sendable>: Sendable {
     }
 
     mutating func remove(_ number: Number, for user: UInt128) {
+        let user = MixedKey(user)
         if single[user] == number {
             single[user] = nil
             single.shrinkIfSparse()

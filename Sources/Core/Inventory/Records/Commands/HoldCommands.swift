@@ -51,15 +51,24 @@ package struct HoldSeats: Hashable, Sendable {
     ) throws(Visitor.Failure) {
         // A plain hold returns before anything is copied.
         if case .present = _options {} else if !isAnnotated { return }
-        let former = options ?? HoldOptions()
-        var added = former
-        var priceMin = former.pick?.priceMin == 0 ? nil : former.pick?.priceMin
-        if former.pick != nil { try visitor.added(1, "price_min", &priceMin, since: .v15) }
+        // The options are large, and most holds with a name have none.
+        let former =
+            options.map { ($0.pick?.priceMin, $0.category, $0.replaced, $0.isByOrganizer) }
+            ?? (nil, nil, nil, nil)
+        var (priceMin, category, replaced, isByOrganizer) = former
+        if priceMin != nil {
+            var nonzero = priceMin == 0 ? nil : priceMin
+            try visitor.added(1, "price_min", &nonzero, since: .v15)
+            priceMin = nonzero ?? 0
+        }
+        try visitor.added(2, "category", &category, since: .v16)
+        try visitor.added(3, "replaces", &replaced, since: .v16)
+        try visitor.added(4, "by_organizer", &isByOrganizer, since: .v16)
+        guard (priceMin, category, replaced, isByOrganizer) != former else { return }
+        var added = options ?? HoldOptions()
         added.pick?.priceMin = priceMin ?? 0
-        try visitor.added(2, "category", &added.category, since: .v16)
-        try visitor.added(3, "replaces", &added.replaced, since: .v16)
-        try visitor.added(4, "by_organizer", &added.isByOrganizer, since: .v16)
-        if added != former { options = added }
+        (added.category, added.replaced, added.isByOrganizer) = (category, replaced, isByOrganizer)
+        options = added
     }
 
     /// Whether `annotations` is set. Comparing it with nil would copy it.
