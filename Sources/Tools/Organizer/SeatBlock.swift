@@ -18,8 +18,23 @@ enum SeatBlock: Equatable {
 
     /// - Parameter requests: oldest first.
     static func last(in requests: [JSONValue]) -> [String: SeatBlock] {
-        Dictionary(requests.flatMap { request in request.seatIDs.map { ($0, Self(request)) } }) {
-            $1
+        histories(in: requests).compactMapValues(\.last)
+    }
+
+    static func histories(in requests: [JSONValue]) -> [String: [SeatBlock]] {
+        var histories: [String: [SeatBlock]] = [:]
+        for request in requests {
+            let block = Self(request)
+            for seat in request.seatIDs { histories[seat, default: []].append(block) }
         }
+        return histories
+    }
+}
+
+extension OrganizerClient {
+    /// Oldest first.
+    func blockRequests(at event: String) throws -> [JSONValue] {
+        let log = try list(path("/events", event, "/log"), [("type", "seats.blocked")])
+        return SeatBlock.requests(in: log)
     }
 }

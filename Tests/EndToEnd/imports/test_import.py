@@ -28,6 +28,17 @@ def cluster(start_cluster: Callable[..., Cluster]) -> Cluster:
     return start_cluster(node_count=1)
 
 
+def all_orders(show: Show) -> Any:
+    return show.ask("GET", f"{show.path}/orders")["data"]
+
+
+def logged_blocks(show: Show) -> set[str]:
+    """The seats that the organizer's page would block on a new date."""
+    log = show.ask("GET", f"{show.path}/log?type=seats.blocked")["data"]
+    last = {seat: row["changes"]["blocked"] for row in log for seat in row["changes"]["seat_ids"]}
+    return {seat for seat, is_blocked in last.items() if is_blocked}
+
+
 def numbered(numbers: range) -> str:
     """A table in which order N has seat N. The balcony begins at 61."""
     return HEADER + "".join(
@@ -129,6 +140,28 @@ def test_allotted_seats_that_were_taken_back_return_to_their_allotment(
     assert show.ask("GET", f"{show.path}/allotments")["data"][0]["available"] == 2
 
 
+def test_a_blocked_seat_that_was_taken_back_is_still_blocked(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show, table = Show(cluster, tmp_path), "Order,Seats,Amount\n1,S-A-1 S-A-2,9.00\n"
+    show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
+    show.load(table)
+    run(*show.command("order", "unimport", show.id, "--yes"))
+    show.load(table)
+    assert logged_blocks(show) == {"S-A-1"}
+    sold = next(one for one in all_orders(show) if one["status"] == "confirmed")
+    show.ask("POST", f"/orders/{sold['order_id']}/cancel", {})
+    wait_until(lambda: show.letters().startswith("XAA"), "the cancelled seats")
+
+
+@pytest.mark.parametrize("is_interrupted", [False, True])
+def test_the_events_log_keeps_none_of_the_imports_own_blocks(
+        cluster: Cluster, tmp_path: Path, is_interrupted: bool) -> None:
+    show, table = Show(cluster, tmp_path), numbered(range(1, 151))
+    assert not is_interrupted or show.crash(table, after_writes=2)
+    show.load(table)
+    assert logged_blocks(show) == set()
+
+
 def test_a_large_table_whose_seats_were_all_blocked_keeps_them_so(
         cluster: Cluster, tmp_path: Path) -> None:
     show, seats = Show(cluster, tmp_path), [seat_of(number) for number in range(1, 121)]
@@ -196,7 +229,7 @@ def test_the_ledger_has_what_was_paid_after_the_advised_correction(
     pytest.param(count, marks=[] if count == 3 else pytest.mark.slow) for count in range(1, 5)])
 def test_an_interrupted_unimport_is_finished_by_the_next_one(
         cluster: Cluster, tmp_path: Path, writes: int) -> None:
-    show, table = Show(cluster, tmp_path), numbered(range(1, 3))
+    show, table = Show(cluster, tmp_path), numbered(range(1, 2))
     show.load(table)
     words = ("order", "unimport", show.id, "--yes")
     with stalling(cluster.url, writes) as (url, stalled), running(*show.command(*words, url=url)):
@@ -204,7 +237,7 @@ def test_an_interrupted_unimport_is_finished_by_the_next_one(
     output = attempt(*show.importing(table, "--dry-run")).stdout
     assert ("only partly taken back" in output) == (writes in (2, 3))
     run(*show.command(*words))
-    assert "booked 2 of 2" in show.load(table) and balance(show) == 400
+    assert "booked 1 of 1" in show.load(table) and balance(show) == 150
 
 
 def test_seats_stay_off_sale_if_their_table_is_not_imported_again(

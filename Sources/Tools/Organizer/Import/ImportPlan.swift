@@ -18,6 +18,8 @@ struct ImportPlan {
         var keptSeats: Set<String> = []
         /// The allotment that a seat was in before `holdfast order unimport` blocked it.
         var formerAllotments: [String: String] = [:]
+        /// The seats that the organizer had blocked before that.
+        var formerlyBlocked: Set<String> = []
 
         /// The seats that `holdfast order unimport` has taken off sale.
         var unimportedSeats: Set<String> {
@@ -79,6 +81,7 @@ struct ImportPlan {
             )
         }
         unimportedSeats = sale.unimportedSeats.subtracting(sale.formerAllotments.keys)
+            .subtracting(sale.formerlyBlocked)
         checkSeats()
         checkSizes()
         assignStandingPlaces(except: Set(lines.keys))

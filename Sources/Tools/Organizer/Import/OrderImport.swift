@@ -199,11 +199,13 @@ struct OrderImport {
                 history?.list("removals").flatMap(\.seatIDs) ?? []
         }
         if case let seats = sale.unimportedSeats, !seats.isEmpty {
-            let log = try client.list(eventPath + "/log", [("type", "seats.blocked")])
-            let requests = SeatBlock.requests(in: log).filter { SeatBlock($0) != .plain }
-            for case (let seat, .allotment(let name)) in SeatBlock.last(in: requests)
-            where seats.contains(seat) && !FormerImport.names.contains(name) {
-                sale.formerAllotments[seat] = name
+            let histories = SeatBlock.histories(in: try client.blockRequests(at: sale.event.id))
+            for (seat, blocks) in histories where seats.contains(seat) {
+                if case .allotment(let name)? = blocks.last(where: { $0 != .plain }) {
+                    if !FormerImport.names.contains(name) { sale.formerAllotments[seat] = name }
+                } else if blocks.dropLast().last == .plain {
+                    sale.formerlyBlocked.insert(seat)
+                }
             }
         }
         return sale

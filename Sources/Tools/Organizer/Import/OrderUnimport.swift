@@ -55,11 +55,10 @@ enum OrderUnimport {
                     + "Their tickets stop working.",
                 arguments)
             try client.block(due.flatMap(\.seats), at: id)
-            for (index, order) in due.enumerated() {
-                if index % 100 == 99 {
-                    writeToStandardError("\(due.count - index) orders are left\n")
-                }
+            let progress = Progress(isShown: true)
+            _ = try client.inParallel(due) { order, client in
                 try takeBack(order, client)
+                progress.add(1) { "\(due.count - $0) orders are left" }
             }
         }
         try former.undoPreparations()
