@@ -39,7 +39,12 @@ struct OrganizerClient {
         }
     }
 
+    private final class Memory {
+        var groups: ReachedGroups?
+    }
+
     private let client: any ClusterConnection
+    private let memory = Memory()
     private var url: String { client.nodes[0] }
 
     /// The answer for a venue includes all of its seats.
@@ -148,7 +153,12 @@ struct OrganizerClient {
     func wait(_ span: Milliseconds) { client.wait(span) }
 
     var groups: ReachedGroups { client.groups(at: url) }
-    var groupsThatKnowKey: ReachedGroups { client.groupsThatKnowKey(at: url) }
+    /// Asks only once, because a command may search for each line of a file.
+    var groupsThatKnowKey: ReachedGroups {
+        let groups = memory.groups ?? client.groupsThatKnowKey(at: url)
+        memory.groups = groups
+        return groups
+    }
 
     /// The elements of a list that each group has, group by group.
     func listInAllGroups(

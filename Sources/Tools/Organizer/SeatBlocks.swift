@@ -34,7 +34,9 @@ struct SeatBlocks {
         writeToStandardOutput(
             "\(seats.count == 1 ? "1 seat is" : "\(seats.count) seats are") \(state)\n")
         guard blocked, !orders.isEmpty else { return }
-        let rows = try orders.map { id in
+        let progress = Progress()
+        let rows = try client.inParallel(orders) { [seen] id, client -> [String?] in
+            progress.add(1) { "read \($0) of \(orders.count) orders" }
             let order = OrderOverview(try client.read(path("/orders", id)).document)
             let concerned = order.seats.filter(seen.contains).joined(separator: " ")
             return [id, order.status, order.holder.name ?? order.user, concerned]

@@ -124,9 +124,11 @@ struct EventPrices {
             return try send(jsonBody(fields))
         } catch let error as CommandError where error.problem == .contentTooLarge {
             guard let prices = fields.first(where: { $0.key == "prices" }) else { throw error }
+            let hasCategories = fields.contains { $0.key == "price_categories" }
             throw CommandError(
                 "The prices need \(prices.value.members.count) keys, which are too many for one "
-                    + "request. Give more neighbouring seats the same price. Nothing was done.")
+                    + (hasCategories ? "request beside the categories' seats" : "request")
+                    + ". Give more neighbouring seats the same price. Nothing was done.")
         }
     }
 }

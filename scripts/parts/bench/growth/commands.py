@@ -1,12 +1,13 @@
 """The commands that staff run at the stadium, each with what it needs first."""
 
 import json
+import resource
 import subprocess
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from seller import PRICE, Seller
+from seller import PRICE, Seller, seat_id
 
 # Returns the command's words. It gets the number of lines for its file, and may write that file.
 Command = Callable[[Seller, int, Path], list[str]]
@@ -40,6 +41,14 @@ def compare(seller: Seller, lines: int, file: Path) -> list[str]:
     return ["order", "compare", write_refunds(seller, lines, file)]
 
 
+def compare_lost(seller: Seller, lines: int, file: Path) -> list[str]:
+    """An export whose charges name their seats, and have no order."""
+    rows = [f'ch-{n},45,EUR,,{seller.stadium},"[""{seat_id(n)}""]",u-{n}\n' for n in range(lines)]
+    header = "reference,amount,currency,refund_of,event_id,seat_ids,user_id\n"
+    file.write_text(header + "".join(rows))
+    return ["order", "compare", str(file)]
+
+
 def import_orders(seller: Seller, lines: int, file: Path) -> list[str]:
     seats = [next(seller.free_seats[seller.stadium]) for _ in range(lines)]
     file.write_text("Order,Seat,Price\n" + "".join(f"{seat},{seat},45.00\n" for seat in seats))
@@ -58,24 +67,31 @@ SINGLE: dict[str, Command] = {
     "order payout": pay_out,
     "event block": block,
 }
-WITH_LINES: dict[str, Command] = {
-    "reconcile": reconcile,
-    "order compare": compare,
-    "order import": import_orders,
+# With the number of lines. Most of them use up the stadium's free seats.
+WITH_LINES: dict[str, tuple[Command, int]] = {
+    "reconcile": (reconcile, 100),
+    "order compare": (compare, 100),
+    "order compare, lost charges": (compare_lost, 2000),
+    "order import": (import_orders, 100),
 }
 
 
+def children_ms() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return 1000 * (usage.ru_utime + usage.ru_stime)
+
+
 def time_ms(command: Command, seller: Seller, lines: int = 0) -> float:
-    """The node's time, and not the command's own."""
+    """The node's time. If the command reads a file, its own time counts too."""
     with tempfile.TemporaryDirectory() as folder:
         words, key = command(seller, lines, Path(folder, "table.csv")), Path(folder, "key")
         key.write_text(seller.node.key)
         access = ["--url", f"http://127.0.0.1:{seller.node.port}", "--key-file", str(key)]
-        before = seller.node.spent_ms()
+        before, own_before = seller.node.spent_ms(), children_ms()
         done = subprocess.run(
             [seller.node.program, *words, *access], capture_output=True, text=True, check=False
         )
         # 3 means that a comparison has found differences.
         if done.returncode not in (0, 3):
             raise RuntimeError(done.stderr)
-        return seller.node.spent_ms() - before
+        return seller.node.spent_ms() - before + (children_ms() - own_before if lines else 0)

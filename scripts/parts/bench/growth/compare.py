@@ -21,7 +21,6 @@ from seller import Seller
 
 SCALES = (1, 10)
 REPETITIONS = 5
-LINES_MAX = 100
 # The slowest timers of an idle node fire every ten seconds.
 IDLE_SECONDS, IDLE_REPETITIONS = 10.5, 2
 
@@ -123,21 +122,22 @@ class Comparison:
                 self.table.row(title, [describe(one) for one in counts], marks.of_task(*counts))
 
     def run_commands(self) -> None:
-        for title, command in (commands.SINGLE | commands.WITH_LINES).items():
+        for title, command in commands.SINGLE.items():
             with self.table.attempt(title):
-                if title in commands.SINGLE:
-                    times = [min(commands.time_ms(command, one) for _ in range(2))
-                             for one in self.sellers]
-                    noise_ms = marks.STEP_NOISE_MS
-                else:
-                    title += ", each further line"
-                    times = [self.line_ms(command, one) for one in self.sellers]
-                    noise_ms = marks.LINE_NOISE_MS
-                mark = marks.of_time(times[0], times[1], noise_ms) if self.has_clock else ""
-                self.table.row(title, [f"{ms:.1f} ms" for ms in times], mark)
+                times = [min(commands.time_ms(command, one) for _ in range(2))
+                         for one in self.sellers]
+                self.command_row(title, times, marks.STEP_NOISE_MS)
+        for title, (command, count) in commands.WITH_LINES.items():
+            with self.table.attempt(title):
+                lines = count if self.has_clock else 1
+                times = [self.line_ms(command, one, lines) for one in self.sellers]
+                self.command_row(f"{title}, each further line", times, marks.FILE_NOISE_MS / lines)
 
-    def line_ms(self, command: commands.Command, seller: Seller) -> float:
-        lines = LINES_MAX if self.has_clock else 1
+    def command_row(self, title: str, times: list[float], noise_ms: float) -> None:
+        mark = marks.of_time(times[0], times[1], noise_ms) if self.has_clock else ""
+        self.table.row(title, [f"{ms:.1f} ms" for ms in times], mark)
+
+    def line_ms(self, command: commands.Command, seller: Seller, lines: int) -> float:
         few, many = (commands.time_ms(command, seller, count) for count in (1, 1 + lines))
         return max(0, many - few) / lines
 

@@ -9,7 +9,7 @@ GROWTH_MAX = 3
 # A timer may fire during a request. The longest step is a maximum, so it varies more.
 REQUEST_NOISE_MS, STEP_NOISE_MS = 0.3, 2
 # A command that reads the whole ledger once varies by a second, which is spread over its lines.
-LINE_NOISE_MS = 20
+FILE_NOISE_MS = 2000
 STEP_MS_MAX = 10
 TASK_REQUESTS_MAX, TASK_BYTES_MAX = 15, 1_000_000
 PRICES_MIB_MAX = 96

@@ -9,7 +9,8 @@ struct ChargeRepair {
     private let repair: Repair
     /// The orders that have a payment of each charge.
     private let orders: [[OrderState]]
-    private var halls: [String: HallSeats?] = [:]
+    private var seatsByEvent: [String: Set<String>?] = [:]
+    private var events: [String: JSONValue?] = [:]
     private var layouts: [String: Layout] = [:]
     private(set) var findings: [Finding] = []
     /// The orders that this run has booked, whose buyers may have no tickets yet.
@@ -19,8 +20,10 @@ struct ChargeRepair {
 
     init(_ repair: Repair) throws {
         self.repair = repair
+        let (progress, total) = (Progress(), repair.charges.count)
         orders = try repair.client.inParallel(repair.charges) { charge, client in
-            try Self.orders(of: charge, client)
+            progress.add(1) { "looked up \($0) of \(total) charges" }
+            return try Self.orders(of: charge, client)
         }
     }
 
@@ -78,8 +81,17 @@ struct ChargeRepair {
 
     private mutating func seats(of charge: Charge) throws -> [String]? {
         guard let event = charge.purchase?.event else { return nil }
-        if halls[event] == nil { halls[event] = try client.hall(of: event) }
-        return halls[event]?.flatMap { charge.purchase?.seats(in: Set($0.states.keys)) }
+        if seatsByEvent[event] == nil {
+            seatsByEvent[event] = .some(try client.hall(of: event).map { Set($0.states.keys) })
+        }
+        return seatsByEvent[event]?.flatMap { charge.purchase?.seats(in: $0) }
+    }
+
+    private mutating func document(of event: String) throws -> JSONValue? {
+        if events[event] == nil {
+            events[event] = .some(try client.readIfKnown(path("/events", event)))
+        }
+        return events[event] ?? nil
     }
 
     private mutating func compareMoney(of charge: Charge, _ orders: [OrderState]) {
@@ -146,7 +158,7 @@ struct ChargeRepair {
     {
         guard let purchase = charge.purchase, let event = purchase.event, let user = purchase.user,
             let seats = try seats(of: charge),
-            let document = try client.readIfKnown(path("/events", event))
+            let document = try document(of: event)
         else {
             let advice =
                 "No order is known for it, and it names no seats that the cluster can sell. If "
