@@ -47,6 +47,11 @@ extension OrganizerClient {
             seats, at: event, ["blocked": .boolean(true), "include_taken": .boolean(true)])
     }
 
+    func unblock(_ seats: [String], at event: String) throws(CommandError) {
+        try setBlocks(
+            seats, at: event, ["blocked": .boolean(false), "include_taken": .boolean(true)])
+    }
+
     func setBlocks(_ seats: [String], at event: String, _ fields: KeyValuePairs<String, JSONValue?>)
         throws(CommandError)
     {

@@ -37,4 +37,20 @@ extension OrganizerClient {
         let log = try list(path("/events", event, "/log"), [("type", "seats.blocked")])
         return SeatBlock.requests(in: log)
     }
+
+    /// The event's log says which seats are blocked, for example to copy them to new dates. Booking
+    /// a seat ends its block without an entry there, and lifting no block makes none. So such seats
+    /// are blocked once more, and then lifted.
+    func logEndOfBlocks(of sold: [String], at event: String) throws {
+        // Only a free seat can be blocked without `include_taken`, so its booking came later.
+        var hasEnded: [String: Bool] = [:]
+        for request in try blockRequests(at: event) {
+            let wasFree = SeatBlock(request) == .plain && request["include_taken"] != .boolean(true)
+            for seat in request.seatIDs { hasEnded[seat] = wasFree }
+        }
+        for seats in sold.filter({ hasEnded[$0] == true }).chunks(of: SeatBlocks.seatsMax) {
+            try block(seats, at: event)
+            try unblock(seats, at: event)
+        }
+    }
 }

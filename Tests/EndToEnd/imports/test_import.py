@@ -162,6 +162,18 @@ def test_the_events_log_keeps_none_of_the_imports_own_blocks(
     assert logged_blocks(show) == set()
 
 
+@pytest.mark.parametrize("interrupted", ["first", "second"])
+def test_no_block_is_left_if_an_import_beside_an_unimport_was_interrupted(
+        cluster: Cluster, tmp_path: Path, interrupted: str) -> None:
+    show, table = Show(cluster, tmp_path), numbered(range(1, 111))
+    assert show.crash(table, after_writes=3) if interrupted == "first" else show.load(table)
+    run(*show.command("order", "unimport", show.id, "--yes"))
+    if interrupted == "second":
+        assert show.crash(table, after_writes=5)
+    show.load(table)
+    assert logged_blocks(show) == set()
+
+
 def test_a_large_table_whose_seats_were_all_blocked_keeps_them_so(
         cluster: Cluster, tmp_path: Path) -> None:
     show, seats = Show(cluster, tmp_path), [seat_of(number) for number in range(1, 121)]

@@ -51,36 +51,20 @@ struct ImportBooking {
         }
         defer { if progress.count > 0 { writeToStandardError(line(progress.count) + "\n") } }
         let run = Hex.encode(SecureRandom.bytes(count: 8))
-        _ = try client.inParallel(requests, threadsMax: 4) { [event] request, client in
+        _ = try client.inParallel(requests, threadsMax: 4) {
+            [event, unimported = plan.unimportedSeats] request, client in
             do {
                 _ = try client.book(request.orders, at: event, key: "import-\(run)-\(request.line)")
             } catch {
                 throw CommandError("the orders from line \(request.line) on: \(error)")
             }
             try client.block(request.seats.filter(blocked.contains), at: event)
+            try client.unblock(request.seats.filter(unimported.contains), at: event)
             progress.add(request.orders.count, line)
         }
-        try logEndOfBlocks()
+        try client.logEndOfBlocks(
+            of: requests.flatMap(\.seats) + plan.imported.flatMap(\.seats), at: event)
         try client.setBlocks(plan.correctedSeats.sorted(), at: event, ["blocked": .boolean(false)])
-    }
-
-    /// The organizer's page learns from the event's log which seats are blocked, and copies them to
-    /// new dates. A booking ends a block without an entry there, and lifting no block makes none.
-    /// So these seats are blocked once more, and then lifted.
-    private func logEndOfBlocks() throws {
-        // Only a free seat can be blocked without `include_taken`, so its booking came later.
-        var wasFree: [String: Bool] = [:]
-        for request in try client.blockRequests(at: event) {
-            let isEnded = SeatBlock(request) == .plain && request["include_taken"] != .boolean(true)
-            for seat in request.seatIDs { wasFree[seat] = isEnded }
-        }
-        let sold = requests.flatMap(\.seats) + plan.imported.flatMap(\.seats)
-        let ended = sold.filter { wasFree[$0] == true || plan.unimportedSeats.contains($0) }
-        for seats in ended.chunks(of: SeatBlocks.seatsMax) {
-            try client.block(seats, at: event)
-            try client.setBlocks(
-                seats, at: event, ["blocked": .boolean(false), "include_taken": .boolean(true)])
-        }
     }
 }
 

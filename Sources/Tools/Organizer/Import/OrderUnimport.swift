@@ -54,6 +54,8 @@ enum OrderUnimport {
                 "Take back imported orders for \(amount), \(due.count) in all? "
                     + "Their tickets stop working.",
                 arguments)
+            // Otherwise an interrupted import's blocks would later pass for the organizer's.
+            try client.logEndOfBlocks(of: due.flatMap(\.seats), at: id)
             try client.block(due.flatMap(\.seats), at: id)
             let progress = Progress(isShown: true)
             _ = try client.inParallel(due) { order, client in
