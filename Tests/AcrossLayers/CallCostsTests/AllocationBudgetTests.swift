@@ -22,7 +22,7 @@ struct AllocationBudgetTests {
     @Test func browsersHoldStaysWithinItsAllocationBudget() throws {
         let sale = try CountedSale(fromBrowsers: true)
         let allocations = try sale.allocationsOfEach { try sale.hold($0).allocations }
-        #expect(allocations == 37)
+        #expect(allocations == 35)
     }
 
     /// Includes the simulated provider, which runs on the same thread.
