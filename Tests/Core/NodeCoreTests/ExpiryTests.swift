@@ -42,7 +42,7 @@ import Wire
     }
 
     /// Buyers wait for the whole entry, however many shards have holds to expire.
-    @Test func expiryStepsOfAnEntryShareOneLimit() throws {
+    @Test func cleanupStepsOfAnEntryShareOneLimit() throws {
         var cluster = NodeCluster(nodes: 1, shardCount: 8) { $0.expiryStep.limit = 16 }
         _ = cluster.openSale()
         for number in 0..<16 {

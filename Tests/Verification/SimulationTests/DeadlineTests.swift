@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test mutating func eachStepThatEndsHoldsEarnsOneRound() {
-        deadline.expirySteps = 7
+        deadline.cleanupSteps = 7
         #expect(deadline.end == 1_000 + 7 * 10)
     }
 

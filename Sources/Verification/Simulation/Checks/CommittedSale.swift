@@ -20,8 +20,8 @@ package struct CommittedSale {
     /// Payments and refunds that were ever in the log, purged ones included.
     private var payments: Set<PaymentID> = []
     private var refunds: Set<RefundID> = []
-    /// The number of entries that had an `ExpireDue` and changed rows.
-    private(set) var expirySteps = 0
+    /// The number of entries that changed rows, and had a step of expiry, archiving or purging.
+    private(set) var cleanupSteps = 0
 
     init(_ empty: Inventory) {
         inventory = empty
@@ -81,10 +81,13 @@ package struct CommittedSale {
             refunds.formUnion(delta.changes.refunds.lazy.map(\.id))
             deltas.append(delta)
         }
-        let hasExpiry = batch.commands.contains {
-            if case .shard(_, .expireDue) = $0 { true } else { false }
+        let hasCleanup = batch.commands.contains {
+            if case .shard(_, .expireDue) = $0 { return true }
+            if case .shard(_, .archiveEvent) = $0 { return true }
+            if case .shard(_, .purgeEvent) = $0 { return true }
+            return false
         }
-        if hasExpiry, !deltas.isEmpty { expirySteps += 1 }
+        if hasCleanup, !deltas.isEmpty { cleanupSteps += 1 }
         return audit.take(batch.commands, deltas, inventory)
             + archive.take(batch.commands, deltas, inventory)
             + (books?.close(deltas, inventory) ?? [])

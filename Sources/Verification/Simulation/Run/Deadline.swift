@@ -16,8 +16,8 @@ struct Deadline {
     private var shortestLogs: [Int]
     /// The most entries that any one node has copied. Nodes copy side by side.
     private var copied = 0
-    /// The steps in which the leader has ended or forgotten holds during the wait.
-    var expirySteps = 0
+    /// The steps in which the leader has ended holds, or archived or purged rows, during the wait.
+    var cleanupSteps = 0
     /// The time that each term has added through `allowAnotherWait`.
     private var waits: [Term: UInt64] = [:]
     private static let waitsMax = 3
@@ -31,7 +31,7 @@ struct Deadline {
     }
 
     var end: UInt64 {
-        start + UInt64(copied + expirySteps) * roundNanoseconds + waits.values.reduce(0, +)
+        start + UInt64(copied + cleanupSteps) * roundNanoseconds + waits.values.reduce(0, +)
     }
 
     /// A leader that can't commit before a follower's snapshot has arrived may step down first.

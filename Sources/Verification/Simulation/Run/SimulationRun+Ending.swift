@@ -244,12 +244,12 @@ extension SimulationRun {
     private mutating func heal() {
         var deadline = convergenceDeadline
         var readmitsAt = cluster.time
-        let earlierSteps = cluster.safety.sale.expirySteps
+        let earlierSteps = cluster.safety.sale.cleanupSteps
         cluster.restorePaymentPrograms()
         while cluster.time < deadline.end, cluster.safety.violations.isEmpty {
             extend(&deadline)
-            // The nodes agree only once the leader has worked off the holds that are due.
-            deadline.expirySteps = cluster.safety.sale.expirySteps - earlierSteps
+            // The nodes agree only once the leader has worked off the holds and events that are due.
+            deadline.cleanupSteps = cluster.safety.sale.cleanupSteps - earlierSteps
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()
                 mendLogsIfMostDisksAreLost()
