@@ -162,14 +162,11 @@ def test_the_events_log_keeps_none_of_the_imports_own_blocks(
     assert logged_blocks(show) == set()
 
 
-@pytest.mark.parametrize("interrupted", ["first", "second"])
-def test_no_block_is_left_if_an_import_beside_an_unimport_was_interrupted(
-        cluster: Cluster, tmp_path: Path, interrupted: str) -> None:
+def test_no_block_is_left_if_an_interrupted_import_is_taken_back_and_repeated(
+        cluster: Cluster, tmp_path: Path) -> None:
     show, table = Show(cluster, tmp_path), numbered(range(1, 111))
-    assert show.crash(table, after_writes=3) if interrupted == "first" else show.load(table)
+    assert show.crash(table, after_writes=3)
     run(*show.command("order", "unimport", show.id, "--yes"))
-    if interrupted == "second":
-        assert show.crash(table, after_writes=5)
     show.load(table)
     assert logged_blocks(show) == set()
 

@@ -248,7 +248,7 @@ extension SimulationRun {
         cluster.restorePaymentPrograms()
         while cluster.time < deadline.end, cluster.safety.violations.isEmpty {
             extend(&deadline)
-            // The nodes agree only once the leader has worked off the holds and events that are due.
+            // The nodes agree only once the leader has worked off all cleanup that is due.
             deadline.cleanupSteps = cluster.safety.sale.cleanupSteps - earlierSteps
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()
