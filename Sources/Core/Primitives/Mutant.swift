@@ -265,6 +265,8 @@
     case statedCodesRenumbered = "stated-codes-renumbered"
     /// A refund is due, although its order's facts say that it was paid.
     case statedRefundOwed = "stated-refund-owed"
+    /// An order that is booked from facts takes its seats out of the organizer's blocks.
+    case bookingEndsBlock = "booking-ends-block"
     /// The provider is asked for a refund, although a person may have made it there.
     case foreignRefundIgnored = "foreign-refund-ignored"
     /// A charge counts as a repetition of staff's report without a reference, even that of cash.

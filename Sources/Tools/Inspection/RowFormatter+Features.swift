@@ -58,7 +58,7 @@ extension RowFormatter {
 
     func item(_ row: AllottedSeatRow) -> Item {
         Item("allotted seat").with("seat_ids", names([row.seat], row.eventNumber))
-            .with("event_id", events[row.eventNumber]?.text).with("number", row.allotment)
+            .with("event_id", events[row.eventNumber]?.text).with("number", row.storedNumber)
     }
 }
 

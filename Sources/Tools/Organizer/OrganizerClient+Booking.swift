@@ -40,16 +40,18 @@ extension OrganizerClient {
         ).document?.list("data") ?? []
     }
 
-    /// Takes seats off sale. Those that are held or sold stay so, and are blocked when they come
-    /// back.
-    func block(_ seats: [String], at event: String) throws(CommandError) {
+    /// Takes seats off sale until `book` books them. The organizer's own blocks stay as they are.
+    /// - Parameter includingTaken: whether held and sold seats are blocked when they come back.
+    ///   Otherwise they are refused.
+    func keepUntilBooked(_ seats: [String], at event: String, includingTaken: Bool)
+        throws(CommandError)
+    {
         try setBlocks(
-            seats, at: event, ["blocked": .boolean(true), "include_taken": .boolean(true)])
-    }
-
-    func unblock(_ seats: [String], at event: String) throws(CommandError) {
-        try setBlocks(
-            seats, at: event, ["blocked": .boolean(false), "include_taken": .boolean(true)])
+            seats, at: event,
+            [
+                "blocked": .boolean(true), "until_booked": .boolean(true),
+                "include_taken": includingTaken ? .boolean(true) : nil,
+            ])
     }
 
     func setBlocks(_ seats: [String], at event: String, _ fields: KeyValuePairs<String, JSONValue?>)

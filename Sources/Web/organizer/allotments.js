@@ -90,17 +90,16 @@ export async function block(event, ids, how) {
  * The ids of the seats that were held back, by presale, and under "" those that were blocked. They
  * come from the show's log, because a map doesn't say which presale a sold seat was in.
  * @param {string} event @param {AbortSignal} signal
- * @param {boolean} [onlyMarked] leaves out the blocks that were for free seats only
  * @returns {Promise<Map<string, string[]>>}
  */
-export async function heldBackSeats(event, signal, onlyMarked = false) {
+export async function heldBackSeats(event, signal) {
   /** @type {Map<string, string>} */
   const owners = new Map();
   const log = await readAll(`/events/${event}/log`, signal, { type: "seats.blocked" });
   for (const { changes } of log) {
-    const counts = changes.blocked && (changes.include_taken || !onlyMarked);
+    if (changes.until_booked) continue;
     for (const id of changes.seat_ids) {
-      if (counts) owners.set(id, changes.allotment ?? "");
+      if (changes.blocked) owners.set(id, changes.allotment ?? "");
       else owners.delete(id);
     }
   }

@@ -18,7 +18,7 @@ export const isTaken = ({ states }, seat) => states[seat] === held || states[sea
  * @param {Seats} seats @param {AbortSignal} signal
  */
 export const takenOutSeats = async (seats, signal) => seats.venue
-  .numbers((await heldBackSeats(seats.event, signal, true)).get("") ?? [])
+  .numbers((await heldBackSeats(seats.event, signal)).get("") ?? [])
   .filter((seat) => isTaken(seats, seat));
 
 /**

@@ -7,6 +7,15 @@ extension Attempt {
         unknown("at sold seats") { Role.booked.seats([0]) + spare(1) },
         unknown("at seats that are kept") { Role.kept.seats([2, 3]) },
         unknown("at lapsed seats") { Role.lapsed.seats([0]) },
+        Attempt("block until booked") { show, _ in
+            let seats = Role.booked.seats([0]) + Role.kept.seats([2]) + spare(2)
+            return [SetBlocked.Target.blocked, .available].map { target in
+                .setBlocked(
+                    SetBlocked(
+                        event: show.event, seats: seats, target: target, includesTaken: true,
+                        isUntilBooked: true))
+            }
+        },
         known("as it is") { _ in },
         known("with fewer seats") { $0.seats = $0.seats.suffix(1) },
         known("and refunded") { facts in

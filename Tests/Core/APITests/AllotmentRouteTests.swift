@@ -34,7 +34,8 @@ import Testing
     client.key = Client.organizer
     let path = "/events/\(Sample.eventText)/blocks"
     func allotment(_ body: String) throws -> String? {
-        guard case .setBlocked(_, _, _, let allotment, false) = try client.write("POST", path, body)
+        let write = try client.write("POST", path, body)
+        guard case .setBlocked(_, _, _, let allotment, false, false) = write
         else {
             throw UnreadableResponse()
         }

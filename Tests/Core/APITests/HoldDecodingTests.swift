@@ -202,7 +202,7 @@ func invalidPurchaseNamesTheField(
     for (blocked, target) in [("true", SetBlocked.Target.blocked), ("false", .available)] {
         let text = #"{"seat_ids":["a"],"blocked":\#(blocked)}"#
         guard
-            case .setBlocked(let event, let seats, let found, nil, false) = try client.write(
+            case .setBlocked(let event, let seats, let found, nil, false, false) = try client.write(
                 "POST", path, text)
         else {
             Issue.record("\(text)")

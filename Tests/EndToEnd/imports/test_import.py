@@ -28,17 +28,6 @@ def cluster(start_cluster: Callable[..., Cluster]) -> Cluster:
     return start_cluster(node_count=1)
 
 
-def all_orders(show: Show) -> Any:
-    return show.ask("GET", f"{show.path}/orders")["data"]
-
-
-def logged_blocks(show: Show) -> set[str]:
-    """The seats that the organizer's page would block on a new date."""
-    log = show.ask("GET", f"{show.path}/log?type=seats.blocked")["data"]
-    last = {seat: row["changes"]["blocked"] for row in log for seat in row["changes"]["seat_ids"]}
-    return {seat for seat, is_blocked in last.items() if is_blocked}
-
-
 def numbered(numbers: range) -> str:
     """A table in which order N has seat N. The balcony begins at 61."""
     return HEADER + "".join(
@@ -138,37 +127,6 @@ def test_allotted_seats_that_were_taken_back_return_to_their_allotment(
     show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
     wait_until(lambda: show.letters().startswith("XXAA"), "the cancelled seats")
     assert show.ask("GET", f"{show.path}/allotments")["data"][0]["available"] == 2
-
-
-def test_a_blocked_seat_that_was_taken_back_is_still_blocked(
-        cluster: Cluster, tmp_path: Path) -> None:
-    show, table = Show(cluster, tmp_path), "Order,Seats,Amount\n1,S-A-1 S-A-2,9.00\n"
-    show.ask("POST", f"{show.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
-    show.load(table)
-    run(*show.command("order", "unimport", show.id, "--yes"))
-    show.load(table)
-    assert logged_blocks(show) == {"S-A-1"}
-    sold = next(one for one in all_orders(show) if one["status"] == "confirmed")
-    show.ask("POST", f"/orders/{sold['order_id']}/cancel", {})
-    wait_until(lambda: show.letters().startswith("XAA"), "the cancelled seats")
-
-
-@pytest.mark.parametrize("is_interrupted", [False, True])
-def test_the_events_log_keeps_none_of_the_imports_own_blocks(
-        cluster: Cluster, tmp_path: Path, is_interrupted: bool) -> None:
-    show, table = Show(cluster, tmp_path), numbered(range(1, 151))
-    assert not is_interrupted or show.crash(table, after_writes=2)
-    show.load(table)
-    assert logged_blocks(show) == set()
-
-
-def test_no_block_is_left_if_an_interrupted_import_is_taken_back_and_repeated(
-        cluster: Cluster, tmp_path: Path) -> None:
-    show, table = Show(cluster, tmp_path), numbered(range(1, 111))
-    assert show.crash(table, after_writes=3)
-    run(*show.command("order", "unimport", show.id, "--yes"))
-    show.load(table)
-    assert logged_blocks(show) == set()
 
 
 def test_a_large_table_whose_seats_were_all_blocked_keeps_them_so(

@@ -231,3 +231,18 @@ def test_a_file_without_changes_is_an_error(shop):
         (shop.cluster.folder / "hooks").write_text(text)
         assert compare(shop.cluster, "--changes", "hooks", "--apply", "--unlock")[0] == 1
     assert is_locked(shop.cluster)
+
+
+def test_a_lost_lift_is_reported_although_its_seat_is_sold(shop):
+    blocks = f"/events/{shop.shows[0]}/blocks"
+    shop.ask("POST", blocks, {"seat_ids": SEATS[:1], "blocked": True})
+    shop.back_up()
+    shop.ask("POST", blocks, {"seat_ids": SEATS[:1], "blocked": False})
+    shop.buy(SEATS[0])
+    shop.ask("POST", blocks, {"seat_ids": SEATS[1:2], "blocked": True, "until_booked": True})
+    shop.store_webhooks()
+    restore_for_repair(shop.cluster, shop.backup)
+
+    _, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
+    assert f'["{SEATS[0]}"] were unblocked' in line["advice"]
+    assert f'["{SEATS[1]}"] were blocked, and waited for' in line["advice"]

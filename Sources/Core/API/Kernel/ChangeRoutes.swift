@@ -80,6 +80,7 @@ extension NamedSchema {
         fields.optional("seat_ids", seats)
         // Blocking and unblocking share the type `seats.blocked`, so this flag tells them apart.
         fields.optional("blocked", seats == nil ? nil : change.kind == .seatsBlocked)
+        fields.ifTrue("until_booked", change.isUntilBooked)
         fields.ifTrue("tickets_changed", change.changesTickets)
         fields.optional("former_starts_at", change.formerStart)
         fields.ifTrue("ends_at_changed", change.changesEnd)

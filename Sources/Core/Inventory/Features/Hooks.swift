@@ -190,14 +190,18 @@ extension EventShard {
         with(\.wishes) { $0.closeLobbyIfDue(ofEvent: index, at: now, &$1) }
     }
 
-    /// These seats have moved to the command's pool.
-    mutating func didMoveSeats(
-        _ seats: [(seat: SeatIndex, from: UInt8)], toPool pool: UInt8, by command: SetBlocked,
-        ofEvent index: EventIndex
-    ) {
+    /// The command is about to move seats to the pool that it names, which may be new.
+    mutating func preparePool(_ pool: UInt8, for command: SetBlocked, ofEvent index: EventIndex) {
         with(\.allotments) { allotments, _ in
             allotments.makeAllotment(pool, for: command, ofEvent: index)
-            allotments.allot(seats, ofEvent: index, to: pool)
+        }
+    }
+
+    mutating func didMove(
+        _ seat: SeatIndex, ofEvent index: EventIndex, from former: SeatPlace, to place: SeatPlace
+    ) {
+        with(\.allotments) { allotments, _ in
+            allotments.allot(seat, ofEvent: index, from: former, to: place)
         }
     }
 
@@ -417,6 +421,8 @@ extension EventShard {
             change.offer = features.wishes.offer(in: row)
             change.seats = []
         } else if case .allotment(let number) = row.eventDetails {
+            change.isUntilBooked = number == SeatPools.awaited
+            if change.isUntilBooked { return }
             change.allotment = features.allotments.allotmentName(number, ofEvent: index)
         }
     }

@@ -58,6 +58,8 @@ package struct FeedChange: Sendable {
     package var changesVenue = false
     /// The seats that were blocked or put back on sale.
     package var seats: [SeatIndex] = []
+    /// Whether their block is one that ends when an order is booked as it was.
+    package var isUntilBooked = false
     /// The name of the allotment concerned, until the event is archived.
     package var allotment: String?
     /// The offer that a wish has got, until the event is archived.

@@ -42,7 +42,7 @@ enum AllotmentTables: TableGroup {
     ) { row, column throws(StoreError) in
         try column("event_no", &row.eventNumber, .key)
         try column("seat_no", &row.seat.rawValue, .key)
-        try column("allotment_no", &row.allotment)
+        try column("allotment_no", &row.storedNumber)
     }
 
     static func isNeeded(for changes: RowChanges) -> Bool { changes.features.allotments.count > 0 }
@@ -50,7 +50,7 @@ enum AllotmentTables: TableGroup {
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         for row in changes.features.allotments.rows { try transaction.save(row, in: allotments) }
         for row in changes.features.allotments.seats {
-            if row.allotment == 0 {
+            if row.isPublic {
                 try transaction.delete(from: seats, row.eventNumber, row.seat.rawValue)
             } else {
                 try transaction.save(row, in: seats)

@@ -13,7 +13,7 @@ struct FormerImport {
     private static let blocked = "import-blocked"
     /// Its `closes_at` is the `on_sale_at` that the import has set, and its `code` is the old one.
     private static let pause = "import-pause"
-    static let names = [onSale, blocked, pause]
+    private static let names = [onSale, blocked, pause]
 
     private let client: OrganizerClient
     private let event: JSONValue
@@ -80,5 +80,24 @@ struct FormerImport {
     private func put(_ name: String, _ terms: KeyValuePairs<String, JSONValue?>) throws {
         _ = try client.sendWrite(
             .put, eventPath + path("/allotments", name), JSONValue.fields(terms).bytes)
+    }
+}
+
+extension OrganizerClient {
+    /// The seats that these allotments keep off sale.
+    fileprivate func freeSeats(
+        of allotments: [AllotmentState], at eventPath: String, _ hall: HallSeats
+    ) throws -> Set<String> {
+        var seats: Set<String> = []
+        for terms in allotments where terms.hasFreeSeats {
+            let code = terms.code.map { "&code=\(percentEncoded($0))" } ?? ""
+            let name = percentEncoded(terms.name)
+            let map = try read(
+                "\(eventPath)/seatmap?consistency=linearizable&allotment=\(name)\(code)")
+            seats.formUnion(
+                HallSeats(map.document ?? .null).states
+                    .filter { $1 == .available && hall.states[$0] == .blocked }.keys)
+        }
+        return seats
     }
 }

@@ -16,38 +16,37 @@ struct ImportPlan {
         var lostSeats: [String: [String]] = [:]
         /// The seats that an interrupted import of 0.7.0 has kept or held, and hasn't booked.
         var keptSeats: Set<String> = []
-        /// The allotment that a seat was in before `holdfast order unimport` blocked it.
-        var formerAllotments: [String: String] = [:]
-        /// The seats that the organizer had blocked before that.
-        var formerlyBlocked: Set<String> = []
-
-        /// The seats that `holdfast order unimport` has taken off sale.
-        var unimportedSeats: Set<String> {
-            Set(orders.filter(\.isUnimported).flatMap(\.listedSeats))
-                .filter { hall.states[$0] == .blocked }
-        }
+        /// The seats whose last request in the event's log has blocked them until they are booked.
+        /// Many are booked by now.
+        var awaitedSeats: Set<String> = []
     }
 
     /// The orders that are still to be booked, each with definite seats.
     private(set) var orders: [SoldOrder] = []
     /// The cluster's orders that an earlier run has booked from the table.
     private(set) var imported: [OrderState] = []
-    /// The seats to book that the organizer has blocked or allotted.
-    private(set) var blockedSeats: Set<String> = []
-    /// The seats that `holdfast order unimport` has taken off the public sale.
-    private(set) var unimportedSeats: Set<String> = []
-    /// Those of them whose orders the table has, but with other seats.
-    private(set) var correctedSeats: Set<String> = []
+    /// The seats that an earlier run has blocked, and that wait for no order any more.
+    private(set) var seatsToRelease: Set<String> = []
+    /// The seats that an unfinished import of another table has blocked.
+    private(set) var abandonedSeats: Set<String> = []
     private(set) var errors: [PlanError] = []
     private(set) var notes: [String] = []
 
     private let sale: Sale
     private let exchanged: Set<String>
+    /// The seats that `holdfast order unimport` has taken off sale.
+    private let unimportedSeats: Set<String>
+    /// The free seats that any earlier run has taken off sale.
+    private let keptSeats: Set<String>
 
     /// - Parameter void: the table's lines that are unpaid or skipped, with their orders' numbers.
     init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
         exchanged = sale.orders.exchangedIDs
+        let isBlocked = { sale.hall.states[$0] == .blocked }
+        unimportedSeats = Set(sale.orders.filter(\.isUnimported).flatMap(\.listedSeats))
+            .filter(isBlocked)
+        keptSeats = sale.awaitedSeats.filter(isBlocked).union(unimportedSeats).union(sale.keptSeats)
         let earlier = sale.orders.byImportReference
         // The first line of the table that names each seat.
         var lines: [String: Int] = [:]
@@ -80,21 +79,31 @@ struct ImportPlan {
                 PlanError(line: nil, "an order is only partly taken back; " + correction(of: begun))
             )
         }
-        unimportedSeats = sale.unimportedSeats.subtracting(sale.formerAllotments.keys)
-            .subtracting(sale.formerlyBlocked)
         checkSeats()
         checkSizes()
         assignStandingPlaces(except: Set(lines.keys))
+        planKeptSeats()
+    }
+
+    private mutating func planKeptSeats() {
         let references = Set(orders.map(\.paymentReference))
         let waiting = sale.orders.filter {
             $0.isUnimported && !references.contains($0.payment?.reference ?? "")
         }
-        correctedSeats = unimportedSeats.subtracting(
-            waiting.flatMap(\.listedSeats) + orders.flatMap { $0.tickets.map(\.seat) })
-        if !correctedSeats.isEmpty {
-            let seats = correctedSeats.sorted().joined(separator: ", ")
-            notes.append("these seats were taken back, and go on sale: \(seats)")
+        let toBook = orders.flatMap { $0.tickets.map(\.seat) }
+        let corrected = unimportedSeats.subtracting(waiting.flatMap(\.listedSeats) + toBook)
+        if !corrected.isEmpty {
+            notes.append(
+                "these seats were taken back, and unless you have blocked or allotted them, they "
+                    + "go on sale: \(corrected.sorted().joined(separator: ", "))")
         }
+        // An interrupted `unimport` has blocked the seats of orders that it never took back.
+        seatsToRelease = corrected.union(sale.awaitedSeats.intersection(imported.flatMap(\.seats)))
+        func seats(of orders: [OrderState]) -> [String] {
+            orders.flatMap { $0.listedSeats + (sale.lostSeats[$0.id] ?? []) }
+        }
+        abandonedSeats = keptSeats.subtracting(seats(of: sale.orders.filter(\.isBooked)))
+            .union(sale.keptSeats).subtracting(seats(of: imported) + toBook + corrected)
     }
 
     private func correction(of order: OrderState) -> String {
@@ -143,8 +152,9 @@ struct ImportPlan {
         for order in sale.orders where order.isImported {
             for seat in order.seats { owners[seat] = order }
         }
+        var blockedCount = 0
         for ticket in orders.flatMap(\.tickets)
-        where !ticket.isAnyPlace && !sale.keptSeats.contains(ticket.seat) {
+        where !ticket.isAnyPlace && !keptSeats.contains(ticket.seat) {
             switch sale.hall.states[ticket.seat] {
             case .booked:
                 let advice = owners[ticket.seat].map {
@@ -152,25 +162,14 @@ struct ImportPlan {
                 }
                 report(ticket.line, "\(ticket.seat) is already sold" + (advice ?? ""))
             case .held: report(ticket.line, "\(ticket.seat) is reserved, or somebody is buying it")
-            case .blocked: blockedSeats.insert(ticket.seat)
+            case .blocked: blockedCount += 1
             case .available, nil: break
             }
         }
-        blockedSeats.subtract(unimportedSeats)
-        if isContinuation { blockedSeats = [] }
-        guard !blockedSeats.isEmpty else { return }
+        guard blockedCount > 0 else { return }
         notes.append(
-            "\(blockedSeats.count) of the seats are blocked or allotted. If their orders are "
+            "\(blockedCount) of the seats are blocked or allotted. If their orders are "
                 + "cancelled later, the seats are blocked or allotted again")
-    }
-
-    /// Whether the seats are blocked for this import, as an interrupted run leaves them: all that
-    /// are left of a table that takes several requests, and of which some orders are booked.
-    private var isContinuation: Bool {
-        !imported.isEmpty && orders.count + imported.count > BookOrders.ordersMax
-            && orders.allSatisfy { order in
-                order.tickets.allSatisfy { $0.isAnyPlace || sale.hall.states[$0.seat] == .blocked }
-            }
     }
 
     private mutating func checkSizes() {
@@ -187,14 +186,8 @@ struct ImportPlan {
     private mutating func assignStandingPlaces(except named: Set<String>) {
         var free = sale.hall.standingPlaces.mapValues { places in
             let unnamed = places.filter { !named.contains($0) }
-            var kept = sale.keptSeats.union(unimportedSeats)
-            // An interrupted run has blocked the first places that were free.
-            if isContinuation {
-                let first = unnamed.prefix { sale.hall.states[$0] != .available }
-                kept.formUnion(first.filter { sale.hall.states[$0] == .blocked })
-            }
             return
-                (unnamed.filter(kept.contains)
+                (unnamed.filter(keptSeats.contains)
                 + unnamed.filter { sale.hall.states[$0] == .available })[...]
         }
         for index in orders.indices {

@@ -198,16 +198,9 @@ struct OrderImport {
             sale.lostSeats[booked.id, default: []] +=
                 history?.list("removals").flatMap(\.seatIDs) ?? []
         }
-        if case let seats = sale.unimportedSeats, !seats.isEmpty {
-            let histories = SeatBlock.histories(in: try client.blockRequests(at: sale.event.id))
-            for (seat, blocks) in histories where seats.contains(seat) {
-                if case .allotment(let name)? = blocks.last(where: { $0 != .plain }) {
-                    if !FormerImport.names.contains(name) { sale.formerAllotments[seat] = name }
-                } else if blocks.dropLast().last == .plain {
-                    sale.formerlyBlocked.insert(seat)
-                }
-            }
-        }
+        let log = try client.list(eventPath + "/log", [("type", "seats.blocked")])
+        sale.awaitedSeats = Set(
+            SeatBlock.last(in: SeatBlock.requests(in: log)).filter { $1 == .awaited }.keys)
         return sale
     }
 
@@ -218,15 +211,10 @@ struct OrderImport {
     ) throws {
         let event = sale.event.id
         try former.undoPreparations()
-        for (name, seats) in Dictionary(grouping: sale.formerAllotments, by: \.value) {
-            try client.setBlocks(seats.map(\.key), at: event, ["allotment": .string(name)])
-        }
         if options.sendsMail { try resendTickets(of: plan.imported) }
-        try ImportBooking(plan, at: event, sendsMail: options.sendsMail, client).run(sale.hall)
+        try ImportBooking(plan, at: event, sendsMail: options.sendsMail, client).run()
         try former.handOver(plan.imported, to: table)
-        let imported = plan.imported.flatMap { $0.listedSeats + (sale.lostSeats[$0.id] ?? []) }
-        let left = sale.keptSeats.subtracting(
-            imported + plan.orders.flatMap { $0.tickets.map(\.seat) })
+        let left = plan.abandonedSeats
         guard !left.isEmpty else { return try former.close() }
         Self.report([
             "\(left.count) seats of an unfinished or mistaken import aren't in this table, and "

@@ -54,9 +54,7 @@ enum OrderUnimport {
                 "Take back imported orders for \(amount), \(due.count) in all? "
                     + "Their tickets stop working.",
                 arguments)
-            // Otherwise an interrupted import's blocks would later pass for the organizer's.
-            try client.logEndOfBlocks(of: due.flatMap(\.seats), at: id)
-            try client.block(due.flatMap(\.seats), at: id)
+            try client.keepUntilBooked(due.flatMap(\.seats), at: id, includingTaken: true)
             let progress = Progress(isShown: true)
             _ = try client.inParallel(due) { order, client in
                 try takeBack(order, client)

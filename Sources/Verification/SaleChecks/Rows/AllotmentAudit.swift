@@ -32,8 +32,8 @@ struct AllotmentAudit {
         for row in changes.features.allotments.seats {
             let seat = Seat(eventNumber: row.eventNumber, seat: row.seat)
             moved.insert(seat)
-            // Allotment number 0 means none.
-            seats[seat] = row.allotment == 0 ? nil : row.allotment
+            // No hold can name the allotment 255.
+            seats[seat] = row.isPublic ? nil : row.isAwaited ? .max : row.allotment
         }
     }
 

@@ -39,7 +39,7 @@ struct EntryFacts {
     var archiveAges: [EventID: Milliseconds] = [:]
     /// Events for which a command says when their sale ends.
     var namesSaleEnd: Set<EventID> = []
-    /// The payments that a command begins, or reports as paid, with the amount that it expects.
+    /// The payments that a command begins, reports or states, with the amount that it expects.
     var withExpectedAmount: Set<PaymentID> = []
     /// Whether the entry has goodwill refunds, and all of them are recorded as paid.
     var hasOnlyPaidGoodwill: Bool?
@@ -116,6 +116,7 @@ extension EntryFacts {
             case .shard(_, .bookOrders(let command)):
                 for order in command.orders {
                     statedOrders.formUnion([order.id, order.exchange?.order].compactMap(\.self))
+                    withExpectedAmount.formUnion(order.payments.map(\.id))
                     statedRefunds.formUnion(order.refunds.map(\.id))
                     statedHolds.formUnion([order.hold, order.spareHold])
                     exemptFromTurns.formUnion([order.hold, order.spareHold])

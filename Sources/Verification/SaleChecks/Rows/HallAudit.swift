@@ -26,7 +26,7 @@ struct HallAudit {
     /// Call this after `take`, for the entry's blocks in their order.
     mutating func confirm(_ block: SetBlocked, _ inventory: Inventory) {
         record(block)
-        guard block.includesTaken == true, block.target == .blocked,
+        guard block.includesTaken == true, block.target == .blocked, block.isUntilBooked == nil,
             inventory.event(block.event) != nil
         else { return }
         takenOut[block.event, default: []].formUnion(block.seats)

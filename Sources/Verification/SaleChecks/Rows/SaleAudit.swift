@@ -7,6 +7,7 @@ package struct SaleAudit {
     private var shards: [ShardAudit]
     private var priceRises: [ShardID: PriceRiseAudit] = [:]
     private var halls: [ShardID: HallAudit] = [:]
+    private var blocks: [ShardID: BlockAudit] = [:]
     private var exchanges = ExchangeAudit()
     /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
@@ -44,6 +45,7 @@ package struct SaleAudit {
                 .take(delta.changes, facts)
             violations += halls[delta.shard, default: HallAudit()].take(
                 delta.changes, facts, inventory)
+            violations += blocks[delta.shard, default: BlockAudit()].take(delta.changes, facts)
             for refund in delta.changes.refunds
             where facts.hasOnlyPaidGoodwill == true && !refunds.contains(refund.id)
                 && !facts.statedRefunds.contains(refund.id)

@@ -77,7 +77,8 @@ package struct ShardAudit {
             amountsTaken[report.payment] = report.amount
         }
         violations += prices.take(changes, facts, terms, orders)
-        if facts.blocks.isEmpty {
+        // `BlockAudit` judges the seats that stated orders move.
+        if facts.blocks.isEmpty, facts.statedOrders.isEmpty {
             let seats = terms.allotments.unreleased(changes, at: delta.clock)
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
         }

@@ -61,13 +61,13 @@ extension WriteOperation {
                 .observeRefund(ObserveRefund(payoutOf: refund, reference, expecting: amount)))
         case .reportPayout(let report): .shard(report.refund.shard, .observeRefund(report))
         case .reportDispute(let report): .shard(report.payment.shard, .observeDispute(report))
-        case .setBlocked(let event, let seats, let target, let allotment, let includesTaken):
+        case .setBlocked(let event, let seats, let target, let allotment, let taken, let until):
             .shard(
                 event.shard,
                 .setBlocked(
                     SetBlocked(
                         event: event, seats: seats.map(NodeSale.index), target: target,
-                        allotment: allotment, includesTaken: includesTaken)))
+                        allotment: allotment, includesTaken: taken, isUntilBooked: until)))
         case .feature(let command): .shard(command.traits.event.shard, .feature(command))
         case .giveOrder(let command): .shard(command.order.shard, .giveOrder(command))
         // The simulated admin's placeholders for seats are their real numbers.

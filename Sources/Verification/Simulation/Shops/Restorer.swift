@@ -5,7 +5,7 @@ import Primitives
 /// A simulated admin who books orders from their facts in the middle of a sale. The facts are new,
 /// later, outdated or wrong, and the usual calls change the same orders in between.
 ///
-/// `Books+StatedOrders.swift` and `ShardAudit` judge the results.
+/// `Books+StatedOrders.swift`, `ShardAudit` and `BlockAudit` judge the results.
 struct Restorer: Participant {
     let interval = Milliseconds(25)
 
@@ -16,6 +16,7 @@ struct Restorer: Participant {
     private var step = 0
     /// The latest requests, which are sent again when they are outdated.
     private var sent: [(event: EventID, orders: [StatedOrder])] = []
+    private var lastBlocked: [Int] = []
 
     init(_ random: PRNG) { self.random = random }
 
@@ -28,7 +29,7 @@ struct Restorer: Participant {
         let known = ids.compactMap { inventory.order($0) }.filter { $0.status == .confirmed }
         let order = known.isEmpty ? nil : known.suffix(6).pick(&random)
         let write: WriteOperation? =
-            switch random.next(below: 16) {
+            switch random.next(below: 19) {
             case 0...2: book([lostOrder(at: sale.event)], at: sale.event)
             case 3: lostChain(at: sale.event)
             case 4, 5: order.map { book([reduced(facts(of: $0, inventory))], at: $0.eventID) }
@@ -38,6 +39,7 @@ struct Restorer: Participant {
             case 10: inbox.holds.last.map { lock($0) }
             case 11, 12: inbox.holds.last.map { completion(of: $0, inventory) }
             case 13: order.map { .cancelOrder($0.id, refundBits: newBits()) }
+            case 14...16: block(at: sale.event)
             default: order.map { correction(of: $0) }
             }
         if let write { inbox.expect(cluster.submit(.by(Self.key, write), by: &random)) }
@@ -60,10 +62,25 @@ struct Restorer: Participant {
         return .bookOrders(request)
     }
 
+    /// Blocks a run of seats as an import or as the organizer, or lifts either's block.
+    private mutating func block(at event: EventID) -> WriteOperation {
+        let first = random.next(in: 0...(NodeSale.seatCount - 3))
+        let isUntilBooked = random.next(below: 2) == 0
+        let isBlocking = random.next(below: 3) > 0
+        let run = first..<first + (isUntilBooked || !isBlocking ? 3 : 1)
+        lastBlocked = (lastBlocked + run).suffix(6)
+        return .setBlocked(
+            event: event, seats: run.map(NodeSale.seat), target: isBlocking ? .blocked : .available,
+            includesTaken: (isUntilBooked || !isBlocking) && random.next(below: 3) > 0,
+            isUntilBooked: isUntilBooked)
+    }
+
     // MARK: facts
 
     private mutating func freshSeat() -> StatedOrder.Seat {
-        let seat = SeatIndex(UInt32(random.next(in: 0...(NodeSale.seatCount - 1))))
+        var number = random.next(in: 0...(NodeSale.seatCount - 1))
+        if !lastBlocked.isEmpty, random.next(below: 3) == 0 { number = lastBlocked.pick(&random) }
+        let seat = SeatIndex(UInt32(number))
         return StatedOrder.Seat(seat, amount: [0, 900, 2_500].pick(&random))
     }
 
@@ -86,6 +103,7 @@ struct Restorer: Participant {
             var payment = StatedOrder.Payment(
                 PaymentID(beside: order.id, bits: newBits()), amount: part)
             (payment.method, payment.reference) = ("cash", payment.id.text)
+            payment.isPayLater = random.next(below: 4) == 0
             order.payments.append(payment)
         }
     }

@@ -56,7 +56,10 @@ extension CommandSamples {
         ) { .amendHold($0) }.only(["by an organizer": { $0.isByOrganizer = true }]),
         CommandForms(
             "unreleased", "setBlocked", SetBlocked(event: id(4), seats: seats, target: .blocked)
-        ) { .setBlocked($0) }.only(["with taken seats": { $0.includesTaken = true }]),
+        ) { .setBlocked($0) }.only([
+            "with taken seats": { $0.includesTaken = true },
+            "until booked": { $0.isUntilBooked = true },
+        ]),
     ].flatMap(\.self)
 
     private static let seatCategories = [

@@ -6,7 +6,7 @@ import threading
 import urllib.error
 import urllib.request
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -89,9 +89,16 @@ class Show:
 
     def crash(self, table: str, after_writes: int, *flags: str, program: object = HOLDFAST) -> bool:
         """Kills an import once so many writes have arrived. False if it needed fewer."""
+        return self._kill(after_writes, lambda url: [
+            program, *self.importing(table, *flags, url=url)[1:]])
+
+    def interrupt(self, after_writes: int, *words: object) -> bool:
+        """Like `crash`, for any command."""
+        return self._kill(after_writes, lambda url: self.command(*words, url=url))
+
+    def _kill(self, after_writes: int, command: Callable[[str], list[object]]) -> bool:
         with stalling(self.cluster.url, after_writes) as (url, stalled), running(
-                program, *self.importing(table, *flags, url=url)[1:],
-                stderr=subprocess.DEVNULL) as process:
+                *command(url), stderr=subprocess.DEVNULL) as process:
             wait_until(lambda: stalled.is_set() or process.poll() is not None, "the import")
             assert stalled.is_set() or process.returncode == 0
             return stalled.is_set()

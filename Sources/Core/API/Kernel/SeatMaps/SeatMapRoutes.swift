@@ -15,7 +15,9 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let body = try request.body(BlockBody())
-                if body.includesTaken == true { request.incoming.level = .v16 }
+                if body.includesTaken == true || body.isUntilBooked == true {
+                    request.incoming.level = .v16
+                }
                 return .write(try body.operation(at: event))
             },
             Route(
@@ -49,6 +51,7 @@ private struct BlockBody: RequestBody {
     /// The name under which the seats are set aside, for example for a presale.
     private var allotment: String?
     private(set) var includesTaken: Bool?
+    private(set) var isUntilBooked: Bool?
 
     /// A presale may have thousands of seats.
     private static let seatsMax = 1_000
@@ -58,6 +61,7 @@ private struct BlockBody: RequestBody {
         fields.optional("blocked", &isBlocked, .flag)
         fields.nullable("allotment", &allotment, .label)
         fields.optional("include_taken", &includesTaken, .flag)
+        fields.optional("until_booked", &isUntilBooked, .flag)
     }
 
     func operation(at event: EventID) throws(Problem) -> WriteOperation {
@@ -72,9 +76,13 @@ private struct BlockBody: RequestBody {
         guard includesTaken != true || allotment == nil else {
             throw .unprocessable("include_taken", "can't be combined with allotment")
         }
+        guard isUntilBooked != true || allotment == nil else {
+            throw .unprocessable("until_booked", "can't be combined with allotment")
+        }
         return .setBlocked(
             event: event, seats: seats, target: isBlocked ? .blocked : .available,
-            allotment: allotment, includesTaken: includesTaken ?? false)
+            allotment: allotment, includesTaken: includesTaken ?? false,
+            isUntilBooked: isUntilBooked ?? false)
     }
 }
 

@@ -51,7 +51,7 @@ package enum EventDetails {
     case change(EventMark?, formerStart: WallTime?)
     /// For `wishOffered`: the wish's position in its list, and the offer's deadline.
     case offer(wishPosition: Int, expiresAt: WallTime)
-    /// For the other kinds: the number of the allotment concerned, or 0.
+    /// For the other kinds: the number of the pool concerned, or 0.
     case allotment(UInt8)
 }
 

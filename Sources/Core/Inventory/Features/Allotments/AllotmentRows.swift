@@ -35,10 +35,26 @@ package struct AllottedSeatRow: Hashable, Sendable {
     package var seat: SeatIndex
     /// 0 if the seat no longer belongs to an allotment, and 255 if it was taken out.
     package var allotment: UInt8
+    /// Whether the seat is off sale until `BookOrders` brings its order.
+    package var isAwaited = false
     package init(eventNumber: UInt32, seat: SeatIndex, allotment: UInt8) {
         self.eventNumber = eventNumber
         self.seat = seat
         self.allotment = allotment
+    }
+
+    /// Such a row isn't stored.
+    package var isPublic: Bool { storedNumber == 0 }
+
+    /// The allotment's number, plus 256 while the seat is awaited.
+    package var storedNumber: UInt32 {
+        get { UInt32(allotment) + (isAwaited ? 256 : 0) }
+        set { (allotment, isAwaited) = (UInt8(truncatingIfNeeded: newValue), newValue >= 256) }
+    }
+
+    var place: SeatPlace {
+        get { SeatPlace(pool: allotment, isAwaited: isAwaited) }
+        set { (allotment, isAwaited) = (newValue.pool, newValue.isAwaited) }
     }
 }
 
@@ -72,7 +88,7 @@ package struct AllotmentImage: Sendable {
         }
         for row in changes.features.allotments.seats {
             seats.removeAll { ($0.eventNumber, $0.seat) == (row.eventNumber, row.seat) }
-            if row.allotment > 0 { seats.append(row) }
+            if !row.isPublic { seats.append(row) }
         }
         for event in changes.events where event.archivedAt != nil {
             rows.removeAll { $0.eventNumber == event.number }
@@ -96,11 +112,11 @@ extension RowHash {
         return hash.value &+ row.addedFieldsHash
     }
 
-    /// Zero for a seat without an allotment.
+    /// Zero for one of the public's seats.
     static func allottedSeat(_ row: AllottedSeatRow) -> UInt64 {
-        guard row.allotment > 0 else { return 0 }
+        guard !row.isPublic else { return 0 }
         var hash = start(24, UInt64(row.eventNumber) << 32 | UInt64(row.seat.rawValue))
-        hash.combine(UInt64(row.allotment))
+        hash.combine(UInt64(row.storedNumber))
         return hash.value
     }
 }

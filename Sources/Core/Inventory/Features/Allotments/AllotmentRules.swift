@@ -94,18 +94,16 @@ extension Allotments {
         put(nextAllotment(name, ofEvent: index))
     }
 
-    /// Stores that seats have moved to another allotment, or to none if `number` is 0.
+    /// Stores that a seat has moved.
     mutating func allot(
-        _ seats: [(seat: SeatIndex, from: UInt8)], ofEvent index: EventIndex, to number: UInt8
+        _ seat: SeatIndex, ofEvent index: EventIndex, from former: SeatPlace, to place: SeatPlace
     ) {
-        var change: UInt64 = 0
-        for (seat, former) in seats {
-            var row = AllottedSeatRow(eventNumber: index.number, seat: seat, allotment: former)
-            change &-= RowHash.allottedSeat(row)
-            row.allotment = number
-            change &+= RowHash.allottedSeat(row)
-            changes.seats.append(row)
-        }
+        var row = AllottedSeatRow(eventNumber: index.number, seat: seat, allotment: 0)
+        row.place = former
+        let formerHash = RowHash.allottedSeat(row)
+        row.place = place
+        changes.seats.append(row)
+        let change = RowHash.allottedSeat(row) &- formerHash
         digestChange &+= change
         self[index].hash &+= change
     }
@@ -136,10 +134,10 @@ extension Allotments {
             let event = EventIndex(number: row.eventNumber)
             guard kernel.events.contains(event),
                 row.seat.rawValue < kernel.events[event].states.count,
-                row.allotment > 0,
+                !row.isPublic,
                 row.allotment <= self[event].rows.count || row.allotment == SeatPools.withdrawn
             else { throw .inconsistent("seat \(row.seat.rawValue) of allotment \(row.allotment)") }
-            kernel.move(row.seat, ofEvent: event, toPool: row.allotment)
+            kernel.move(row.seat, ofEvent: event, to: row.place)
             self[event].hash &+= RowHash.allottedSeat(row)
         }
     }

@@ -18,7 +18,7 @@ struct Allotments: Feature {
 
     subscript(index: EventIndex) -> EventAllotments {
         get { byEvent[index] ?? EventAllotments() }
-        // Seats of the pool `withdrawn` have a hash, but no allotment.
+        // Withdrawn and awaited seats have a hash, but no allotment.
         set { byEvent[index] = newValue.rows.isEmpty && newValue.hash == 0 ? nil : newValue }
     }
 }
@@ -28,7 +28,7 @@ protocol AllotmentKernel: KernelView {
     /// Call this before free seats are blocked or unblocked, so that a lottery that is due can
     /// record the seats on sale first.
     mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime)
-    mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8)
+    mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, to place: SeatPlace)
 }
 
 /// One event's allotments.

@@ -178,7 +178,8 @@ extension EventLogs {
         log(.seatsBlocked, .setBlocked(block), of: block.event, at: now, kernel)
         reportToFeed(
             block.target == .blocked ? .seatsBlocked : .seatsUnblocked, of: block.event,
-            seats: block.seats, allotment: block.allotment, at: now, &kernel)
+            seats: block.seats, allotment: block.allotment,
+            isUntilBooked: block.isUntilBooked == true, at: now, &kernel)
     }
 
     /// Called when an order replaces seats of another one. That may be long after the request, when
@@ -248,10 +249,11 @@ extension EventLogs {
     /// Adds a change of the event to the feed.
     private func reportToFeed(
         _ kind: FeedKind, of event: EventID, seats: [SeatIndex] = [], allotment: String? = nil,
-        at now: WallTime, _ kernel: inout some EventLogKernel
+        isUntilBooked: Bool = false, at now: WallTime, _ kernel: inout some EventLogKernel
     ) {
         guard let index = kernel.rawIndex(of: event) else { return }
-        let number = try? kernel.allotment(named: allotment, ofEvent: index)
+        var number = try? kernel.allotment(named: allotment, ofEvent: index)
+        if isUntilBooked { number = SeatPools.awaited }
         kernel.appendToFeed(
             ofEvent: index, kind, seats: seats, details: .allotment(number ?? 0), at: now)
     }

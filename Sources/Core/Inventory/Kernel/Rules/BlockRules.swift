@@ -2,7 +2,8 @@ import Primitives
 
 /// Blocking and unblocking seats. A blocked seat is off the public sale. It may be kept for a
 /// *pool*, whose buyers can still hold it, as `SeatPools` explains. A seat that is held or sold
-/// can only be *marked*, which moves it to the pool `withdrawn`.
+/// can only be *marked*, which moves it to the pool `withdrawn`. An *awaited* seat is blocked until
+/// its order is booked, and then is as the organizer had left it.
 extension EventShard {
     struct BlockPlan {
         var eventIndex: EventIndex
@@ -29,17 +30,10 @@ extension EventShard {
             guard seat.rawValue < events[index].row.seatCount else {
                 return .refuse(.unknownSeat(seat))
             }
-            // `conflict` says how the seat is taken, and is nil for a free seat.
-            let conflict = conflict(at: seat, ofEvent: index, at: now)
-            let present = events[index].pools.number(of: seat)
-            if let wanted = command.pool(ofSeatIn: present, conflict) {
-                if wanted != present { changesNothing = false }
-                continue
-            }
-            if conflict != command.target.conflictIfUnchanged || present != pool {
-                changesNothing = false
-            }
-            guard let conflict, conflict != .blocked else { continue }
+            let step = step(for: seat, command, pool: pool, ofEvent: index, at: now)
+            if case .stay = step { continue }
+            changesNothing = false
+            guard case .refuse(let conflict) = step else { continue }
             // A planted bug, which only the simulator can switch on.
             if Mutant.claimedSeatsBlocked.isPlanted { continue }
             conflicts.append(SeatConflict(seat: seat, state: conflict))
@@ -78,44 +72,91 @@ extension EventShard {
 
     mutating func changeSeats(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime) {
         let index = plan.eventIndex
-        var moved: [(seat: SeatIndex, from: UInt8)] = []
         var changedCount = 0
+        preparePool(plan.pool, for: command, ofEvent: index)
         for seat in command.seats {
-            let conflict = conflict(at: seat, ofEvent: index, at: now)
-            let present = events[index].pools.number(of: seat)
-            if let wanted = command.pool(ofSeatIn: present, conflict) {
-                guard wanted != present else { continue }
+            var place = SeatPlace(pool: plan.pool)
+            switch step(for: seat, command, pool: plan.pool, ofEvent: index, at: now) {
+            case .stay: continue
+            case .mark(let mark):
                 // A planted bug, which only the simulator can switch on.
-                if Mutant.takenSeatUnmarked.isPlanted { continue }
-                move(seat, ofEvent: index, toPool: wanted)
-                didMoveSeats([(seat, present)], toPool: wanted, by: command, ofEvent: index)
+                if !Mutant.takenSeatUnmarked.isPlanted { put(seat, ofEvent: index, in: mark) }
                 continue
-            }
-            guard conflict != command.target.conflictIfUnchanged || present != plan.pool else {
-                continue
+            case .change(let wanted): place = wanted
+            case .refuse: break
             }
             freeLapsed(seat, ofEvent: index, at: now)
-            if events[index].state(of: seat) != plan.state { changedCount += 1 }
-            if present != plan.pool {
-                move(seat, ofEvent: index, toPool: plan.pool)
-                moved.append((seat, present))
-            }
+            let former = events[index].state(of: seat)
+            put(seat, ofEvent: index, in: place)
             setSeat(seat, ofEvent: index, to: plan.state, claim: nil)
+            if events[index].state(of: seat) != former { changedCount += 1 }
         }
-        didMoveSeats(moved, toPool: plan.pool, by: command, ofEvent: index)
         didChangeBlocking(of: changedCount, as: command.target, ofEvent: index)
         advanceRevisions()
     }
-}
 
-extension SetBlocked {
-    /// The pool that a held or sold seat gets. Nil if the seat is free, or if the command must be
-    /// refused for it.
-    fileprivate func pool(ofSeatIn present: UInt8, _ conflict: SeatConflict.State?) -> UInt8? {
-        guard conflict == .held || conflict == .booked, !namesPool else { return nil }
-        if target == .available, present == SeatPools.withdrawn { return 0 }
-        guard includesTaken == true else { return nil }
-        return target == .blocked ? SeatPools.withdrawn : present
+    /// Call this before `BookOrders` books a seat. The organizer's block outlasts the order.
+    mutating func endWait(for seat: SeatIndex, ofEvent index: EventIndex) {
+        var pool = lastingPool(of: seat, ofEvent: index)
+        // A planted bug, which only the simulator can switch on.
+        plant(.bookingEndsBlock) { pool = 0 }
+        put(seat, ofEvent: index, in: SeatPlace(pool: pool))
+    }
+
+    // MARK: one seat
+
+    private enum BlockStep {
+        case stay
+        /// For a held or sold seat.
+        case mark(SeatPlace)
+        /// For a free seat.
+        case change(SeatPlace)
+        case refuse(SeatConflict.State)
+    }
+
+    private func step(
+        for seat: SeatIndex, _ command: SetBlocked, pool: UInt8, ofEvent index: EventIndex,
+        at now: WallTime
+    ) -> BlockStep {
+        // `conflict` says how the seat is taken, and is nil for a free seat.
+        let conflict = conflict(at: seat, ofEvent: index, at: now)
+        let present = events[index].pools.place(of: seat)
+        let (isBlocking, isUntilBooked) = (
+            command.target == .blocked, command.isUntilBooked == true
+        )
+        if isUntilBooked, present.isAwaited == isBlocking { return .stay }
+        var wanted = SeatPlace(pool: pool)
+        if isUntilBooked {
+            wanted = SeatPlace(pool: lastingPool(of: seat, ofEvent: index), isAwaited: isBlocking)
+        }
+        guard let conflict, conflict != .blocked else {
+            let isDone = conflict == command.target.conflictIfUnchanged && present == wanted
+            return isDone ? .stay : .change(wanted)
+        }
+        let liftsMark = !isBlocking && (present.isAwaited || present.pool == SeatPools.withdrawn)
+        guard !command.namesPool, command.includesTaken == true || liftsMark else {
+            return .refuse(conflict)
+        }
+        if !isUntilBooked {
+            // A taken seat stays in its allotment, unless it is taken out.
+            let unmarked = present.pool == SeatPools.withdrawn ? 0 : present.pool
+            wanted.pool = isBlocking ? SeatPools.withdrawn : unmarked
+        }
+        return wanted == present ? .stay : .mark(wanted)
+    }
+
+    /// The pool that keeps the seat as the organizer has left it, even while somebody has it.
+    private func lastingPool(of seat: SeatIndex, ofEvent index: EventIndex) -> UInt8 {
+        let place = events[index].pools.place(of: seat)
+        let isPlainlyBlocked = place == SeatPlace() && events[index].state(of: seat) == .blocked
+        return isPlainlyBlocked ? SeatPools.withdrawn : place.pool
+    }
+
+    private mutating func put(_ seat: SeatIndex, ofEvent index: EventIndex, in place: SeatPlace) {
+        let former = events[index].pools.place(of: seat)
+        guard place != former else { return }
+        move(seat, ofEvent: index, to: place)
+        didMove(seat, ofEvent: index, from: former, to: place)
     }
 }
 

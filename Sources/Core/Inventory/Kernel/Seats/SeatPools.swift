@@ -14,18 +14,29 @@ struct SeatPools: Sendable {
     /// The pool of seats that were taken out while they were held or sold. No hold has access to
     /// it, so such a seat stays valid, and is blocked once it is free.
     static let withdrawn = UInt8.max
+    /// The pool of seats that are off sale until `BookOrders` brings their order. No hold has
+    /// access to it either.
+    static let awaited = UInt8.max - 1
 
     /// Each seat's pool number, or 0 for the public. Empty if no seat has ever left pool 0.
     private(set) var numbers: [UInt8] = []
     /// Indexed by pool number. Empty if no seat has ever left pool 0.
     private var counts: [Counts] = []
+    /// The pools that awaited seats return to, except for the public's.
+    private var homes: [SeatIndex: UInt8] = [:]
 
     /// The free seats that are kept for some buyers.
-    var keptCount: Int { counts.dropFirst().dropLast().reduce(0) { $0 + $1.free } }
+    var keptCount: Int { counts.dropFirst().dropLast(2).reduce(0) { $0 + $1.free } }
 
     /// The number of the seat's pool, or 0 for the public.
     func number(of seat: SeatIndex) -> UInt8 {
         numbers.isEmpty ? 0 : numbers[Int(seat.rawValue)]
+    }
+
+    func place(of seat: SeatIndex) -> SeatPlace {
+        let number = number(of: seat)
+        return number == Self.awaited
+            ? SeatPlace(pool: homes[seat] ?? 0, isAwaited: true) : SeatPlace(pool: number)
     }
 
     func counts(of number: UInt8) -> Counts {
@@ -34,7 +45,9 @@ struct SeatPools: Sendable {
 
     /// Moves the seat to another pool.
     /// - Parameter isFree: whether the seat is neither held nor booked.
-    mutating func give(_ seat: SeatIndex, to number: UInt8, isFree: Bool, seatCount: Int) {
+    mutating func give(_ seat: SeatIndex, to place: SeatPlace, isFree: Bool, seatCount: Int) {
+        let number = place.isAwaited ? Self.awaited : place.pool
+        homes[seat] = place.isAwaited && place.pool > 0 ? place.pool : nil
         if numbers.isEmpty {
             numbers = Array(repeating: 0, count: seatCount)
             counts = Array(repeating: Counts(), count: Int(UInt8.max) + 1)
@@ -60,13 +73,21 @@ struct SeatPools: Sendable {
     }
 }
 
+/// Where a seat belongs. The default is the public's pool.
+struct SeatPlace: Equatable {
+    /// The organizer's choice.
+    var pool: UInt8 = 0
+    /// Whether the seat is in the pool `awaited` for now.
+    var isAwaited = false
+}
+
 extension EventShard {
     /// Moves the seat to another pool. If the seat is free, the caller must also block it or put it
     /// on sale.
-    mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8) {
+    mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, to place: SeatPlace) {
         let state = events[index].state(of: seat)
         let count = events[index].states.count
-        events[index].pools.give(seat, to: pool, isFree: state == .blocked, seatCount: count)
+        events[index].pools.give(seat, to: place, isFree: state == .blocked, seatCount: count)
         events[index].updateVacancies(of: seat)
     }
 

@@ -56,6 +56,7 @@ extension EventShard {
         cancelOpenPayments(ofOrder: order, at: now)
         for seat in merge.seats {
             if events[event].claim(of: seat) != slot { freeLapsed(seat, ofEvent: event, at: now) }
+            endWait(for: seat, ofEvent: event)
             setSeat(seat, ofEvent: event, to: .booked, claim: slot)
         }
         var codeNumber = facts.codeNumber

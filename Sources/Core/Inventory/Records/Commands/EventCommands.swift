@@ -122,11 +122,15 @@ package struct SetBlocked: Hashable, Sendable {
     package var allotment: String?
     /// True if held and sold seats are marked, so that they become blocked once they are free.
     package var includesTaken: Bool?
+    /// True for a block that lies over the organizer's own blocks and allotments, and ends when
+    /// `BookOrders` books the seat. With the target `available`, only such a block is lifted.
+    package var isUntilBooked: Bool?
     package var namesPool: Bool { allotment != nil }
     package init(
         event: EventID, seats: [SeatIndex], target: Target, allotment: String? = nil,
-        includesTaken: Bool = false
+        includesTaken: Bool = false, isUntilBooked: Bool = false
     ) {
+        self.isUntilBooked = isUntilBooked ? true : nil
         self.includesTaken = includesTaken ? true : nil
         self.event = event
         self.seats = seats
@@ -138,5 +142,6 @@ package struct SetBlocked: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "include_taken", &includesTaken, since: .v16)
+        try visitor.added(2, "until_booked", &isUntilBooked, since: .v16)
     }
 }

@@ -66,7 +66,7 @@ package indirect enum WriteOperation: Sendable {
     case amendEvent(AmendEvent, seenIn: HistoryID? = nil)
     case setBlocked(
         event: EventID, seats: [String], target: SetBlocked.Target, allotment: String? = nil,
-        includesTaken: Bool = false)
+        includesTaken: Bool = false, isUntilBooked: Bool = false)
     case feature(FeatureCommand)
     case hold(NewHold)
     case amendHold(HoldAmendment)

@@ -51,7 +51,7 @@ extension WriteOperation {
         // `payment` is the highest priority. It must be possible to stop a sale even under
         // overload.
         case .amendEvent(let change, _): .init(.event(change.event), .payment)
-        case .setBlocked(let event, _, _, _, _): .init(.event(event), .backOffice)
+        case .setBlocked(let event, _, _, _, _, _): .init(.event(event), .backOffice)
         case .feature(let command):
             .init(.event(command.traits.event), command.traits.isUrgent ? .payment : .backOffice)
         case .hold(let hold):

@@ -44,12 +44,12 @@ extension NodeCore {
         case .amendEvent(_, let history?) where history != inventory.history:
             .refuse(.eventInvalid(.otherHistory))
         case .amendEvent(let change, _): planChange(change)
-        case .setBlocked(let event, let seats, let target, let allotment, let includesTaken):
+        case .setBlocked(let event, let seats, let target, let allotment, let taken, let until):
             plan(event, seats) {
                 .setBlocked(
                     SetBlocked(
                         event: event, seats: $0, target: target, allotment: allotment,
-                        includesTaken: includesTaken))
+                        includesTaken: taken, isUntilBooked: until))
             }
         case .feature(.wishes(.make(let wish))): plan(wish)
         case .feature(.allotments(let change)):

@@ -93,9 +93,7 @@ final class Repair {
         var orders = OrderRepair(self, event: id)
         let result = try orders.run(seller: try seller(at: id))
         let hall = edits.contains { $0.type == .seatsBlocked } ? try client.hall(of: id) : nil
-        let imported = (shop.orders[id] ?? []).filter { $0.hasConfirmation && $0.newest.isImported }
-        let changed = event.finding(
-            about: edits, hall, importedSeats: Set(imported.flatMap(\.newest.seats)))
+        let changed = event.finding(about: edits, hall, awaited: shop.awaitedSeats[id] ?? [])
         findings += [changed].compactMap(\.self) + result.findings
         restoredCount += result.restoredCount
     }
@@ -112,7 +110,7 @@ final class Repair {
                     free, at: id, ["blocked": .boolean(true), "allotment": .string(name)])
                 seats.removeAll(where: Set(free).contains)
             }
-            try client.block(seats, at: id)
+            try client.keepUntilBooked(seats, at: id, includingTaken: true)
         }
     }
 

@@ -51,9 +51,8 @@ struct RestoredEvent {
 
     /// - Parameters:
     ///   - edits: the event's lost changes, oldest first.
-    ///   - importedSeats: those of a lost import, which blocks seats only until it has booked them.
-    func finding(about edits: [Change], _ hall: HallSeats?, importedSeats: Set<String>) -> Finding?
-    {
+    ///   - awaited: the seats that a lost import had yet to book.
+    func finding(about edits: [Change], _ hall: HallSeats?, awaited: Set<String>) -> Finding? {
         guard let lost = edits.last?.document["event"] else { return nil }
         var differences = lost.members.filter {
             !Self.derivedFields.contains($0.key) && $0.value != document[$0.key] ?? .null
@@ -63,7 +62,7 @@ struct RestoredEvent {
         }
         if let hall {
             let blocks = edits.filter { $0.type == .seatsBlocked }.map(\.document)
-            differences += self.differences(SeatBlock.last(in: blocks), hall, importedSeats)
+            differences += self.differences(SeatBlock.lastOfOrganizer(in: blocks), hall, awaited)
         }
         let others = edits.filter { [.allotmentChanged, .queueChanged].contains($0.type) }
             .filter { edit in
@@ -82,19 +81,23 @@ struct RestoredEvent {
     }
 
     private func differences(
-        _ wanted: [String: SeatBlock], _ hall: HallSeats, _ importedSeats: Set<String>
+        _ wanted: [String: SeatBlock], _ hall: HallSeats, _ awaited: Set<String>
     ) -> [String] {
         // The map doesn't show that a guest's seat is taken out.
-        let logged = SeatBlock.last(in: SeatBlock.requests(in: log))
+        let logged = SeatBlock.lastOfOrganizer(in: SeatBlock.requests(in: log))
         var seats: [String: [String]] = [:]
+        for seat in awaited where hall.states[seat] == .available {
+            seats["blocked, and waited for `holdfast order import`", default: []].append(seat)
+        }
         for (seat, block) in wanted {
             let verb: String? =
                 switch hall.states[seat] {
                 case .available: block == .lifted ? nil : "blocked"
                 case .blocked: block == .lifted ? "unblocked" : nil
                 case .held, .booked:
-                    block == .plain && logged[seat] != .plain && !importedSeats.contains(seat)
-                        ? "blocked with --include-taken" : nil
+                    logged[seat] == .plain
+                        ? (block == .lifted ? "unblocked" : nil)
+                        : (block == .plain ? "blocked with --include-taken" : nil)
                 case nil: nil
                 }
             if let verb { seats[verb, default: []].append(seat) }

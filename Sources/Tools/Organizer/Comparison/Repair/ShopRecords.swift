@@ -8,6 +8,8 @@ struct ShopRecords {
     private(set) var orders: [String: [OrderRecord]] = [:]
     /// The changes of each event itself, oldest first.
     private(set) var edits: [String: [Change]] = [:]
+    /// By event, the seats that an import has blocked, and whose orders it hasn't booked since.
+    private(set) var awaitedSeats: [String: Set<String>] = [:]
     private(set) var erasedUsers: Set<String> = []
     /// The ids and references of all payments.
     private(set) var paymentNames: Set<String> = []
@@ -26,8 +28,16 @@ struct ShopRecords {
             guard let order = change.order else {
                 if let event = change.event, change.type != .wishOffered {
                     edits[event, default: []].append(change)
+                    if SeatBlock(change.document) == .awaited {
+                        awaitedSeats[event, default: []].formUnion(change.document.seatIDs)
+                    } else {
+                        awaitedSeats[event]?.subtract(change.document.seatIDs)
+                    }
                 }
                 continue
+            }
+            if change.type == .orderConfirmed {
+                awaitedSeats[order.event]?.subtract(order.listedSeats)
             }
             if byOrder[order.id] == nil { ids.append(order.id) }
             byOrder[order.id, default: []].append(change)

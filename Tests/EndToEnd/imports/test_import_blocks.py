@@ -1,0 +1,94 @@
+"""Imports and `unimport` leave the organizer's blocks and allotments as they were."""
+
+import random
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from cluster import Cluster
+from commands import run
+from imported_shows import Show, all_rows, seat_of
+
+TABLE = "Order,Seat,Section,Quantity,Amount\n" + "".join(
+    [f"{n},{seat_of(n)},,,5.00\n" for n in range(1, 121)] + ["121,,Pit,2,9.00\n"])
+
+
+@pytest.fixture(scope="module")
+def cluster(start_cluster: Callable[..., Cluster]) -> Cluster:
+    return start_cluster(node_count=1)
+
+
+@pytest.fixture
+def show(cluster: Cluster, tmp_path: Path) -> Show:
+    """Seats 1, 3 and 110 are blocked, and 2 and 111 are the fans'. 3 was theirs too."""
+    show = Show(cluster, tmp_path)
+    run(*show.command("event", "allot", show.id, "fans", *map(seat_of, (2, 3, 111)), "--code", "c"))
+    run(*show.command("event", "block", show.id, *map(seat_of, (1, 3, 110))))
+    return show
+
+
+def unimport(show: Show, *orders: str) -> None:
+    run(*show.command("order", "unimport", show.id, *orders, "--yes"))
+
+
+def blocked_after_cancelling(show: Show) -> set[str]:
+    orders = all_rows(show.cluster.client(), f"{show.path}/orders")
+    sold = [order["order_id"] for order in orders if order["status"] == "confirmed"]
+    assert len(sold) == 121
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(lambda order: show.ask("POST", f"/orders/{order}/cancel", {}), sold))
+    assert show.ask("GET", f"{show.path}/allotments?consistency=linearizable")["data"][0][
+        "available"] == 2
+    sections = show.ask("GET", f"{show.path}/seatmap")["availability"]["sections"]
+    assert sections["PIT"][""] == "AAAAA"
+    letters = sections["S"]["A"] + sections["B"]["A"]
+    return {seat_of(n) for n, letter in enumerate(letters, 1) if letter != "A"}
+
+
+OWN = set(map(seat_of, (1, 2, 3, 110, 111)))
+
+
+@pytest.mark.parametrize("writes", [1, 2])
+@pytest.mark.parametrize("is_taken_back", [False, True])
+def test_an_interrupted_import_is_repeated(show: Show, writes: int, is_taken_back: bool) -> None:
+    assert show.crash(TABLE, after_writes=writes)
+    if is_taken_back:
+        unimport(show)
+    assert "A" not in show.letters()
+    assert "stay off sale" not in show.load(TABLE)
+    assert blocked_after_cancelling(show) == OWN
+
+
+def test_a_sold_seat_that_is_taken_out_stays_out(show: Show) -> None:
+    show.load(TABLE)
+    run(*show.command("event", "block", show.id, seat_of(9), "--include-taken"))
+    unimport(show, "9")
+    unimport(show)
+    show.load(TABLE)
+    assert blocked_after_cancelling(show) == OWN | {seat_of(9)}
+
+
+def test_an_unimport_that_has_only_blocked_is_forgotten(show: Show) -> None:
+    show.load(TABLE)
+    assert show.interrupt(1, "order", "unimport", show.id, "9", "--yes")
+    show.load(TABLE)
+    assert blocked_after_cancelling(show) == OWN
+
+
+def test_the_seats_of_another_unfinished_import_are_named(show: Show) -> None:
+    assert show.crash(TABLE, after_writes=1)
+    output = show.load(f"Order,Seats,Amount\n900,{seat_of(150)},1.00\n")
+    assert "122 seats of an unfinished or mistaken import" in output
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_random_steps_change_no_block(show: Show, seed: int) -> None:
+    chance = random.Random(seed)
+    for _ in range(5):
+        if chance.random() < 0.6:
+            show.crash(TABLE, after_writes=chance.randint(1, 3))
+        elif show.interrupt(chance.randint(1, 9), "order", "unimport", show.id, "--yes"):
+            unimport(show)
+    show.load(TABLE)
+    assert blocked_after_cancelling(show) == OWN
