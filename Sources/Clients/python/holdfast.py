@@ -615,6 +615,8 @@ class Change(TypedDict):
     seat_ids: NotRequired[list[str]]
     # For `seats.blocked`, true if the seats were taken off sale, and false if they were put back.
     blocked: NotRequired[bool]
+    # True if the request for `seats.blocked` had this field. Otherwise absent.
+    until_booked: NotRequired[bool]
     # True if seats were cancelled, or the order has a new email address. Otherwise absent.
     tickets_changed: NotRequired[bool]
     # The previous start, if `event.changed` has moved the show.

@@ -615,6 +615,8 @@ export interface Change {
    * For `seats.blocked`, true if the seats were taken off sale, and false if they were put back.
    */
   blocked?: boolean;
+  /** True if the request for `seats.blocked` had this field. Otherwise absent. */
+  until_booked?: boolean;
   /** True if seats were cancelled, or the order has a new email address. Otherwise absent. */
   tickets_changed?: boolean;
   /** The previous start, if `event.changed` has moved the show. */

@@ -267,6 +267,8 @@
     case statedRefundOwed = "stated-refund-owed"
     /// An order that is booked from facts takes its seats out of the organizer's blocks.
     case bookingEndsBlock = "booking-ends-block"
+    /// A seat that is blocked until its order is booked can be allotted to other buyers.
+    case blockEndsWait = "block-ends-wait"
     /// The provider is asked for a refund, although a person may have made it there.
     case foreignRefundIgnored = "foreign-refund-ignored"
     /// A charge counts as a repetition of staff's report without a reference, even that of cash.

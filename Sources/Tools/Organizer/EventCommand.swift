@@ -138,6 +138,7 @@ package enum EventCommand {
                 parameters: [
                     id, .positional("SEAT…"),
                     .option("--include-taken", "don't refuse seats that are held or sold"),
+                    .option("--until-booked", "lift only the blocks of imports and repairs"),
                 ],
                 examples: ["holdfast event unblock evt_… Stalls-A-1"],
                 action: SeatBlocks(blocked: false).send),

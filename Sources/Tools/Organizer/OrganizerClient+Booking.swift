@@ -54,6 +54,18 @@ extension OrganizerClient {
             ])
     }
 
+    /// Lifts only the blocks of `keepUntilBooked`.
+    func stopKeeping(_ seats: [String], at event: String) throws(CommandError) {
+        try setBlocks(
+            seats, at: event, ["blocked": .boolean(false), "until_booked": .boolean(true)])
+    }
+
+    /// The seats that `keepUntilBooked` still keeps.
+    func awaitedSeats(at event: String) throws(CommandError) -> Set<String> {
+        let list = try read(path("/events", event, "/allotments?consistency=linearizable"))
+        return Set(list.document?.list("until_booked").compactMap(\.text) ?? [])
+    }
+
     func setBlocks(_ seats: [String], at event: String, _ fields: KeyValuePairs<String, JSONValue?>)
         throws(CommandError)
     {

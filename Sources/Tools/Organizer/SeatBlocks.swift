@@ -30,7 +30,8 @@ struct SeatBlocks {
             let all = JSONValue.Member("order_ids", .array(orders.map(JSONValue.string)))
             return writeToStandardOutput(json: jsonBody(others + (includesTaken ? [all] : [])))
         }
-        let state = allotment.map { "for \($0) only" } ?? (blocked ? "off sale" : "on sale")
+        let lifted = liftsOnlyWaits(arguments) ? "no longer blocked until booked" : "on sale"
+        let state = allotment.map { "for \($0) only" } ?? (blocked ? "off sale" : lifted)
         writeToStandardOutput(
             "\(seats.count == 1 ? "1 seat is" : "\(seats.count) seats are") \(state)\n")
         guard blocked, !orders.isEmpty else { return }
@@ -44,6 +45,10 @@ struct SeatBlocks {
         writeToStandardOutput(
             "These guests keep their seats until you move them:\n"
                 + textTable(["ORDER", "STATUS", "GUEST", "SEATS"], sparse: rows))
+    }
+
+    private func liftsOnlyWaits(_ arguments: ParsedArguments) -> Bool {
+        !blocked && arguments.has("--until-booked")
     }
 
     private static func hall(_ arguments: ParsedArguments, _ client: OrganizerClient) throws
@@ -67,6 +72,7 @@ struct SeatBlocks {
                 object.field("blocked", blocked)
                 if let allotment { object.field("allotment", allotment) }
                 if includesTaken { object.field("include_taken", true) }
+                if liftsOnlyWaits(arguments) { object.field("until_booked", true) }
             }
             do throws(CommandError) {
                 let blocks = path("/events", arguments.positionals[0], "/blocks")
@@ -90,7 +96,7 @@ struct SeatBlocks {
 
     /// `capacity ID SECTION N`: blocks the last free standing places, or frees the last blocked
     /// ones, because earlier ones were probably taken out. Places of an allotment count as on sale,
-    /// and stay in it.
+    /// and stay in it. Those that wait for an import count as sold.
     static func setCapacity(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let (event, section) = (arguments.positionals[0], arguments.positionals[1])
@@ -136,7 +142,9 @@ private struct StandingPlaces {
         }
         let own = try states("")
         // An allotment's own map shows its free places as available.
-        let allotments = try client.read(path("/events", event, "/allotments")).document
+        let allotments = try client.read(
+            path("/events", event, "/allotments?consistency=linearizable")
+        ).document
         let others = try (allotments?.list("data") ?? []).map { allotment in
             let code = allotment["code"]?.text.map { "&code=\(percentEncoded($0))" } ?? ""
             return try states(
@@ -146,11 +154,13 @@ private struct StandingPlaces {
         func names(_ places: [Int]) -> [String] {
             places.map { (section.isEmpty ? "" : "\(section)-") + "\($0 + 1)" }
         }
+        let awaited = Set(allotments?.list("until_booked").compactMap(\.text) ?? [])
         count = own.count
         free = names(own.indices.filter { own[$0] == available })
         blocked = names(
             own.indices.filter { place in
                 own[place] == off && !others.contains { $0[place] == available }
-            })
+            }
+        ).filter { !awaited.contains($0) }
     }
 }

@@ -123,7 +123,7 @@ def test_allotted_seats_that_were_taken_back_return_to_their_allotment(
     run(*show.command("event", "allot", show.id, "fans", "S-A-1", "S-A-2", "--code", "c"))
     show.load("Order,Seats,Amount\n1,S-A-1 S-A-2 S-A-3,9.00\n")
     run(*show.command("order", "unimport", show.id, "--yes"))
-    assert "go on sale: S-A-3" in show.load("Order,Seats,Amount\n1,S-A-2 S-A-4,9.00\n")
+    assert "go on sale: S-A-1, S-A-3" in show.load("Order,Seats,Amount\n1,S-A-2 S-A-4,9.00\n")
     show.ask("POST", f"/orders/{show.orders()['1']['order_id']}/cancel", {})
     wait_until(lambda: show.letters().startswith("XXAA"), "the cancelled seats")
     assert show.ask("GET", f"{show.path}/allotments")["data"][0]["available"] == 2
@@ -310,6 +310,23 @@ def test_the_repair_of_a_restore_brings_imported_orders_back(tmp_path: Path) -> 
             show.ask("PATCH", show.path, {"status": "on_sale"})
             show.ask("POST", f"/orders/{show.orders()['4']['order_id']}/cancel", {})
         wait_until(lambda: all(show.letters().startswith("BBBA") for show in shows), "the seats")
+
+
+@pytest.mark.slow
+def test_a_lost_unimport_is_repaired_and_the_table_imported_again(tmp_path: Path) -> None:
+    with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
+        show, table = Show(cluster, tmp_path), numbered(range(1, 4))
+        show.load(table)
+        run(HOLDFAST, "backup", cluster.url, "--to", tmp_path / "backup.tar",
+            "--key-file", cluster.folder / "admin-key")
+        run(*show.command("order", "unimport", show.id, "--yes"))
+        (cluster.folder / "lost").write_text(json.dumps(cluster.ask("GET", "/changes?limit=1000")))
+        restore_for_repair(cluster, tmp_path / "backup.tar")
+        _, (line,), _ = compare(cluster, "--changes", "lost", "--apply")
+        assert line["result"] == "event_changed"
+        assert compare(cluster, "--changes", "lost", "--apply")[:2] == (0, [])
+        assert show.letters().startswith("XXXA")
+        assert "booked 3 of 3" in show.load(table) and show.letters().startswith("BBBA")
 
 
 @pytest.mark.parametrize("starts_at", ["2099-01-01T00:00:00Z", "2020-01-01T00:00:00Z"])

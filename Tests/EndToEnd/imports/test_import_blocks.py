@@ -1,11 +1,14 @@
 """Imports and `unimport` leave the organizer's blocks and allotments as they were."""
 
 import random
+import re
+import shlex
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from calls import refused
 from cluster import Cluster
 from commands import run
 from imported_shows import Show, all_rows, seat_of
@@ -28,8 +31,13 @@ def show(cluster: Cluster, tmp_path: Path) -> Show:
     return show
 
 
-def unimport(show: Show, *orders: str) -> None:
-    run(*show.command("order", "unimport", show.id, *orders, "--yes"))
+def unimport(show: Show, *orders: str) -> str:
+    return str(run(*show.command("order", "unimport", show.id, *orders, "--yes")))
+
+
+def places(show: Show) -> str:
+    seats = show.ask("GET", f"{show.path}/seatmap?consistency=linearizable")
+    return str(seats["availability"]["sections"]["PIT"][""])
 
 
 def blocked_after_cancelling(show: Show) -> set[str]:
@@ -92,3 +100,43 @@ def test_random_steps_change_no_block(show: Show, seed: int) -> None:
             unimport(show)
     show.load(TABLE)
     assert blocked_after_cancelling(show) == OWN
+
+
+def test_giving_up_as_advised_leaves_the_event_as_it_was(show: Show) -> None:
+    before = show.state()[1:]
+    assert show.crash(TABLE, after_writes=2)
+    advice = re.search(r"run `holdfast (.*)`", unimport(show))
+    run(*show.command(*shlex.split(advice[1])))
+    assert show.state()[1:] == before
+
+
+def test_the_organizers_changes_leave_awaited_seats_off_sale(show: Show) -> None:
+    assert show.crash(TABLE, after_writes=1)
+    run(*show.command("event", "allot", show.id, "fans", seat_of(5)))
+    with refused("seats_unavailable"):
+        show.hold(seat_of(5), allotment="fans", code="c")
+    run(*show.command("event", "capacity", show.id, "PIT", "3"))
+    assert places(show) == "XXAXX"
+    show.load(TABLE)
+    assert places(show) == "BBAXX"
+    show.ask("POST", f"/orders/{show.orders()['5']['order_id']}/cancel", {})
+    show.hold(seat_of(5), allotment="fans", code="c")
+
+
+def test_a_later_import_leaves_blocked_standing_places_alone(show: Show) -> None:
+    header = "Order,Section,Quantity,Amount\n"
+    show.load(f"{header}1,Pit,5,9.00\n")
+    unimport(show)
+    show.load(f"{header}1,Pit,1,9.00\n")
+    run(*show.command("event", "capacity", show.id, "PIT", "2"))
+    show.load(f"{header}2,Pit,1,9.00\n")
+    assert places(show) == "BBXXX"
+
+
+def test_a_correction_is_finished_by_the_next_run(show: Show) -> None:
+    show.load(f"Order,Seat,Amount\n1,{seat_of(5)},9.00\n")
+    unimport(show)
+    corrected = f"Order,Seat,Amount\n1,{seat_of(6)},9.00\n"
+    assert show.crash(corrected, after_writes=1)
+    show.load(corrected)
+    assert show.letters()[4:6] == "AB"

@@ -245,4 +245,4 @@ def test_a_lost_lift_is_reported_although_its_seat_is_sold(shop):
 
     _, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
     assert f'["{SEATS[0]}"] were unblocked' in line["advice"]
-    assert f'["{SEATS[1]}"] were blocked, and waited for' in line["advice"]
+    assert f'`unimport` blocked ["{SEATS[1]}"]' in line["advice"]

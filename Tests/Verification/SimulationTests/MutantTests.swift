@@ -160,6 +160,7 @@ import TestSupport
             Regression(mutant: .statedCodesRenumbered, seed: 2561),
             Regression(mutant: .statedRefundOwed, seed: 2561),
             Regression(mutant: .bookingEndsBlock, seed: 2561),
+            Regression(mutant: .blockEndsWait, seed: 2561),
             Regression(mutant: .foreignRefundIgnored, seed: 45),
             Regression(mutant: .chargeAfterStaffDropped, seed: 1346, span: 5_000),
             Regression(mutant: .methodNotCompared, seed: 1346, span: 5_000),

@@ -24,6 +24,8 @@ public struct Change: Decodable, Hashable, Sendable {
     public let seats: [String]?
     /// For `seats.blocked`, true if the seats were taken off sale, and false if they were put back.
     public let blocked: Bool?
+    /// True if the request for `seats.blocked` had this field. Otherwise absent.
+    public let untilBooked: Bool?
     /// True if seats were cancelled, or the order has a new email address. Otherwise absent.
     public let ticketsChanged: Bool?
     /// The previous start, if `event.changed` has moved the show.
@@ -131,6 +133,7 @@ public struct Change: Decodable, Hashable, Sendable {
         case creditor, seller
         case movedTo = "moved_to"
         case seats = "seat_ids"
+        case untilBooked = "until_booked"
         case ticketsChanged = "tickets_changed"
         case formerStartsAt = "former_starts_at"
         case endsAtChanged = "ends_at_changed"

@@ -37,8 +37,10 @@ extension RouteGroup {
             switch answer {
             case .outcome(.feature(.allotments(let allotment))):
                 rendering.incoming.json(.ok, .allotment, allotment)
-            case .feature(.allotments(let allotments)):
-                rendering.uncached(.allotmentList, allotments)
+            case .feature(.allotments(let allotments, let awaited, let layout)):
+                rendering.uncached(
+                    .allotmentList, (allotments, awaited.isEmpty ? nil : SeatNames(awaited, layout))
+                )
             default: nil
             }
         })
@@ -96,5 +98,10 @@ extension NamedSchema {
         fields.nullable("then", view?.afterClosing.map { "\($0)" })
     }
 
-    fileprivate static let allotmentList = allotment.list("AllotmentList")
+    fileprivate static let allotmentList = ResponseBody<([AllotmentView], SeatNames?)>(
+        "AllotmentList"
+    ) { list, fields in
+        fields.list("data", list?.0, allotment)
+        fields.optional("until_booked", list?.1)
+    }
 }

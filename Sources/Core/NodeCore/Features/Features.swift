@@ -3,6 +3,7 @@
 // arrive as a `FeatureCommand`.
 
 package import Inventory
+package import Primitives
 
 /// The reads that belong to features.
 package enum FeatureRead: Sendable {
@@ -31,7 +32,7 @@ package enum FeatureRead: Sendable {
 
 /// Answers that only features' reads have.
 package enum FeatureAnswer: Sendable {
-    case allotments([AllotmentView])
+    indirect case allotments([AllotmentView], awaited: [SeatIndex] = [], in: Layout? = nil)
     case seatHistory(SeatHistoryView)
     /// `next` is the number that the next page skips. Nil at the end.
     case venues([VenueView], next: Int?)

@@ -18,7 +18,12 @@ extension WriteOperation {
 
 extension NodeCore {
     func read(allotmentsOf event: EventID) -> Answer {
-        found(event, .event) { inventory.allotments(of: event).map { .feature(.allotments($0)) } }
+        found(event, .event) {
+            let layout = inventory.event(event)?.content.layout
+            return inventory.allotments(of: event).map {
+                .feature(.allotments($0, awaited: inventory.awaitedSeats(of: event), in: layout))
+            }
+        }
     }
 
     /// The seat map for a buyer who has the key of an allotment, which is a named set of seats that

@@ -47,9 +47,7 @@ struct ImportBooking {
             }
             progress.add(request.orders.count, line)
         }
-        try client.setBlocks(
-            plan.seatsToRelease.sorted(), at: event,
-            ["blocked": .boolean(false), "until_booked": .boolean(true)])
+        try client.stopKeeping(plan.seatsToRelease.sorted(), at: event)
     }
 }
 

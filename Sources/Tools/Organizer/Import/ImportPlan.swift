@@ -16,8 +16,7 @@ struct ImportPlan {
         var lostSeats: [String: [String]] = [:]
         /// The seats that an interrupted import of 0.7.0 has kept or held, and hasn't booked.
         var keptSeats: Set<String> = []
-        /// The seats whose last request in the event's log has blocked them until they are booked.
-        /// Many are booked by now.
+        /// The seats that are blocked until their order is booked.
         var awaitedSeats: Set<String> = []
     }
 
@@ -27,15 +26,13 @@ struct ImportPlan {
     private(set) var imported: [OrderState] = []
     /// The seats that an earlier run has blocked, and that wait for no order any more.
     private(set) var seatsToRelease: Set<String> = []
-    /// The seats that an unfinished import of another table has blocked.
+    /// The seats that an unfinished or mistaken import of another table has blocked.
     private(set) var abandonedSeats: Set<String> = []
     private(set) var errors: [PlanError] = []
     private(set) var notes: [String] = []
 
     private let sale: Sale
     private let exchanged: Set<String>
-    /// The seats that `holdfast order unimport` has taken off sale.
-    private let unimportedSeats: Set<String>
     /// The free seats that any earlier run has taken off sale.
     private let keptSeats: Set<String>
 
@@ -43,10 +40,8 @@ struct ImportPlan {
     init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
         exchanged = sale.orders.exchangedIDs
-        let isBlocked = { sale.hall.states[$0] == .blocked }
-        unimportedSeats = Set(sale.orders.filter(\.isUnimported).flatMap(\.listedSeats))
-            .filter(isBlocked)
-        keptSeats = sale.awaitedSeats.filter(isBlocked).union(unimportedSeats).union(sale.keptSeats)
+        keptSeats = sale.awaitedSeats.filter { sale.hall.states[$0] == .blocked }
+            .union(sale.keptSeats)
         let earlier = sale.orders.byImportReference
         // The first line of the table that names each seat.
         var lines: [String: Int] = [:]
@@ -82,28 +77,27 @@ struct ImportPlan {
         checkSeats()
         checkSizes()
         assignStandingPlaces(except: Set(lines.keys))
-        planKeptSeats()
+        planKeptSeats(references: Set(table.map(\.paymentReference)))
     }
 
-    private mutating func planKeptSeats() {
-        let references = Set(orders.map(\.paymentReference))
-        let waiting = sale.orders.filter {
-            $0.isUnimported && !references.contains($0.payment?.reference ?? "")
-        }
-        let toBook = orders.flatMap { $0.tickets.map(\.seat) }
-        let corrected = unimportedSeats.subtracting(waiting.flatMap(\.listedSeats) + toBook)
-        if !corrected.isEmpty {
-            notes.append(
-                "these seats were taken back, and unless you have blocked or allotted them, they "
-                    + "go on sale: \(corrected.sorted().joined(separator: ", "))")
-        }
-        // An interrupted `unimport` has blocked the seats of orders that it never took back.
-        seatsToRelease = corrected.union(sale.awaitedSeats.intersection(imported.flatMap(\.seats)))
+    /// - Parameter references: those of the table's orders.
+    private mutating func planKeptSeats(references: Set<String>) {
         func seats(of orders: [OrderState]) -> [String] {
             orders.flatMap { $0.listedSeats + (sale.lostSeats[$0.id] ?? []) }
         }
-        abandonedSeats = keptSeats.subtracting(seats(of: sale.orders.filter(\.isBooked)))
-            .union(sale.keptSeats).subtracting(seats(of: imported) + toBook + corrected)
+        let takenBack = sale.orders.filter(\.isUnimported)
+        let waiting = takenBack.filter { !references.contains($0.payment?.reference ?? "") }
+        let left = keptSeats.subtracting(orders.flatMap { $0.tickets.map(\.seat) })
+        let corrected = left.intersection(seats(of: takenBack)).subtracting(seats(of: waiting))
+        if !corrected.isEmpty {
+            let seats = corrected.sorted().joined(separator: ", ")
+            notes.append(
+                "these seats were taken back, and go on sale: \(seats). Your own blocks and "
+                    + "allotments stay")
+        }
+        // An interrupted `unimport` has blocked the seats of orders that it never took back.
+        seatsToRelease = corrected.union(sale.awaitedSeats.intersection(seats(of: imported)))
+        abandonedSeats = left.subtracting(corrected).subtracting(seats(of: imported))
     }
 
     private func correction(of order: OrderState) -> String {

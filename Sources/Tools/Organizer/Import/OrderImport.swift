@@ -198,9 +198,7 @@ struct OrderImport {
             sale.lostSeats[booked.id, default: []] +=
                 history?.list("removals").flatMap(\.seatIDs) ?? []
         }
-        let log = try client.list(eventPath + "/log", [("type", "seats.blocked")])
-        sale.awaitedSeats = Set(
-            SeatBlock.last(in: SeatBlock.requests(in: log)).filter { $1 == .awaited }.keys)
+        sale.awaitedSeats = try client.awaitedSeats(at: sale.event.id)
         return sale
     }
 
@@ -214,14 +212,22 @@ struct OrderImport {
         if options.sendsMail { try resendTickets(of: plan.imported) }
         try ImportBooking(plan, at: event, sendsMail: options.sendsMail, client).run()
         try former.handOver(plan.imported, to: table)
-        let left = plan.abandonedSeats
-        guard !left.isEmpty else { return try former.close() }
-        Self.report([
-            "\(left.count) seats of an unfinished or mistaken import aren't in this table, and "
-                + "stay off sale. Import their table again. If they aren't sold, run `holdfast "
-                + "event unblock \(shellLine(positionals: [event] + left.sorted()))`, and repeat "
-                + "this import"
-        ])
+        let unblock = { (seats: Set<String>) in
+            "holdfast event unblock \(shellLine(positionals: [event] + seats.sorted()))"
+        }
+        let left = plan.abandonedSeats.intersection(sale.keptSeats)
+        let awaited = plan.abandonedSeats.subtracting(left)
+        for (seats, advice) in [
+            (left, "`\(unblock(left))`, and repeat this import"),
+            (awaited, "`\(unblock(awaited)) --until-booked`"),
+        ] where !seats.isEmpty {
+            Self.report([
+                "\(seats.count) seats of an unfinished or mistaken import aren't in this table, "
+                    + "and stay off sale. Import their table again. If they aren't sold, run "
+                    + advice
+            ])
+        }
+        if left.isEmpty { try former.close() }
     }
 
     /// Asks for the tickets of orders that an earlier run has booked without `--mail`.

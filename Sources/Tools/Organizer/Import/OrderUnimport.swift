@@ -62,10 +62,15 @@ enum OrderUnimport {
             }
         }
         try former.undoPreparations()
-        if !due.isEmpty || !former.keptSeats.isEmpty {
+        if case let awaited = try client.awaitedSeats(at: id), !awaited.isEmpty {
             writeToStandardError(
-                "note: the seats stay off sale until you import their orders. If you won't, "
-                    + "unblock them with `holdfast event unblock \(id) SEAT…`\n")
+                "note: \(awaited.count) seats stay off sale until you import their orders. If you "
+                    + "won't, run `holdfast event unblock \(id) '*' --until-booked`\n")
+        }
+        if !former.keptSeats.isEmpty {
+            writeToStandardError(
+                "note: an unfinished import keeps \(former.keptSeats.count) seats off sale. If you "
+                    + "won't import them, run `holdfast event unblock \(id) SEAT…`\n")
         }
         guard arguments.form == .text else {
             return writeToStandardOutput(json: jsonBody { $0.field("orders", due.count) })
@@ -101,11 +106,16 @@ enum OrderUnimport {
         return due
     }
 
-    private static func takeBack(_ listed: OrderState, _ client: OrganizerClient) throws {
-        let target = path("/orders", listed.id)
+    static func setMark(on order: String, _ client: OrganizerClient) throws -> OrderState {
         // Without a holder, nobody gets mail about a cancellation or a refund.
         let marks: JSONValue = .fields(["reference": .string(mark), "holder": JSONValue.null])
-        var order = try OrderState(client.sendWrite(.patch, target, marks.bytes).document ?? .null)
+        let answer = try client.sendWrite(.patch, path("/orders", order), marks.bytes)
+        return try OrderState(answer.document ?? .null)
+    }
+
+    private static func takeBack(_ listed: OrderState, _ client: OrganizerClient) throws {
+        let target = path("/orders", listed.id)
+        var order = try setMark(on: listed.id, client)
         if order.status == .confirmed {
             let answer = try client.sendWrite(.post, target + "/cancel", jsonBody { _ in })
             order = try OrderState(answer.document ?? .null)

@@ -2,7 +2,8 @@ import Inventory
 import Primitives
 
 /// Checks that neither an order that is booked from facts, nor a block until then, changes what the
-/// organizer has made of a seat. An awaited seat isn't on sale, and its booking ends the wait.
+/// organizer has made of a seat. An awaited seat isn't on sale, and only its booking or an
+/// unblocking ends the wait.
 struct BlockAudit {
     private struct Key: Hashable {
         var event: UInt32
@@ -45,12 +46,16 @@ struct BlockAudit {
         }
         let named = Set(facts.blocks.flatMap(\.seats))
         let chosen = Set(facts.blocks.filter { $0.isUntilBooked == nil }.flatMap(\.seats))
+        let lifted = Set(facts.blocks.filter { $0.target == .available }.flatMap(\.seats))
         return before.compactMap { key, former -> String? in
             let seat = seats[key, default: Seat()]
             var name: String { "\(key.seat) of event \(key.event)" }
             if seat.isAwaited, seat.state == .available { return "\(name) is awaited, and on sale" }
             if seat.isAwaited, booked.contains(key), !named.contains(key.seat) {
                 return "\(name) is booked, and still awaited"
+            }
+            if former.isAwaited, !seat.isAwaited, !lifted.contains(key.seat), stated.isEmpty {
+                return "\(name) is neither booked nor unblocked, and no longer awaited"
             }
             let isReleased = releasing.contains(key.event) && 1..<255 ~= former.choice
             guard seat.choice != former.choice, !chosen.contains(key.seat), !isReleased else {

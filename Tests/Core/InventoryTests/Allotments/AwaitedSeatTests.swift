@@ -72,6 +72,15 @@ import Testing
         #expect(states == [.available, .blocked, .blocked] && places == [255, 1])
     }
 
+    @Test mutating func laterBlocksCountOnlyAfterTheWait() {
+        wait(.blocked)
+        send(SetBlocked(event: event, seats: [seats[0]], target: .blocked, allotment: "fans"))
+        send(SetBlocked(event: event, seats: [seats[2]], target: .blocked))
+        #expect(world.inventory.awaitedSeats(of: event) == seats)
+        wait(.available)
+        #expect(places == [1, 255, 255] && world.inventory.awaitedSeats(of: event).isEmpty)
+    }
+
     @Test mutating func unblockingPutsAwaitedSeatsOnSale() {
         wait(.blocked)
         send(SetBlocked(event: event, seats: seats, target: .available))

@@ -44,6 +44,15 @@ extension Inventory {
         }
     }
 
+    /// The seats that are blocked until their order is booked.
+    package func awaitedSeats(of id: EventID) -> [SeatIndex] {
+        guard let (shardNumber, index) = locate(id) else { return [] }
+        let pools = eventShards[shardNumber].events[index].pools
+        guard pools.counts(of: SeatPools.awaited).seats > 0 else { return [] }
+        return pools.numbers.indices.filter { pools.numbers[$0] == SeatPools.awaited }
+            .map { SeatIndex(UInt32($0)) }
+    }
+
     /// The seat map for a buyer who names an allotment. It shows the allotment's free seats as
     /// available.
     /// - Parameter key: if its name is empty, the allotment is found by its code.

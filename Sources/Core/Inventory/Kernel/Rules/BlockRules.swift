@@ -3,7 +3,7 @@ import Primitives
 /// Blocking and unblocking seats. A blocked seat is off the public sale. It may be kept for a
 /// *pool*, whose buyers can still hold it, as `SeatPools` explains. A seat that is held or sold
 /// can only be *marked*, which moves it to the pool `withdrawn`. An *awaited* seat is blocked until
-/// its order is booked, and then is as the organizer had left it.
+/// its order is booked or it is unblocked. Other blocks only say what it becomes afterwards.
 extension EventShard {
     struct BlockPlan {
         var eventIndex: EventIndex
@@ -80,7 +80,8 @@ extension EventShard {
             case .stay: continue
             case .mark(let mark):
                 // A planted bug, which only the simulator can switch on.
-                if !Mutant.takenSeatUnmarked.isPlanted { put(seat, ofEvent: index, in: mark) }
+                if Mutant.takenSeatUnmarked.isPlanted { continue }
+                put(seat, ofEvent: index, in: mark)
                 continue
             case .change(let wanted): place = wanted
             case .refuse: break
@@ -128,6 +129,10 @@ extension EventShard {
         var wanted = SeatPlace(pool: pool)
         if isUntilBooked {
             wanted = SeatPlace(pool: lastingPool(of: seat, ofEvent: index), isAwaited: isBlocking)
+        } else if isBlocking, present.isAwaited {
+            wanted = SeatPlace(pool: pool == 0 ? SeatPools.withdrawn : pool, isAwaited: true)
+            // A planted bug, which only the simulator can switch on.
+            plant(.blockEndsWait) { wanted.isAwaited = false }
         }
         guard let conflict, conflict != .blocked else {
             let isDone = conflict == command.target.conflictIfUnchanged && present == wanted

@@ -37,6 +37,13 @@ struct OrderRepair {
             while case let refused = try book(waiting), refused.count < waiting.count {
                 waiting = refused
             }
+            // Facts don't change a known order's reference, by which an import knows to book anew.
+            for record in records
+            where record.newest.isMarkedUnimported && booked.contains(record.id)
+                && known[record.id] != nil
+            {
+                _ = try OrderUnimport.setMark(on: record.id, client)
+            }
             let released = records.filter { $0.newest.status == .failed }.map(\.id)
             try read(Array(booked) + released + records.compactMap { $0.state?.exchange?.order })
             try findStandIns(for: waiting.joined().map(\.record))

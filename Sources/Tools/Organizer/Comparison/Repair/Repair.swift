@@ -108,6 +108,7 @@ final class Repair {
                 let free = seats.filter { [.available, .blocked].contains(hall.states[$0]) }
                 try client.setBlocks(
                     free, at: id, ["blocked": .boolean(true), "allotment": .string(name)])
+                try client.stopKeeping(free, at: id)
                 seats.removeAll(where: Set(free).contains)
             }
             try client.keepUntilBooked(seats, at: id, includingTaken: true)

@@ -62,7 +62,12 @@ struct RestoredEvent {
         }
         if let hall {
             let blocks = edits.filter { $0.type == .seatsBlocked }.map(\.document)
-            differences += self.differences(SeatBlock.lastOfOrganizer(in: blocks), hall, awaited)
+            differences += self.differences(SeatBlock.last(in: blocks), hall)
+        }
+        let unkept = awaited.filter { hall?.states[$0] == .available }.sorted()
+        if !unkept.isEmpty {
+            differences.append(
+                "`holdfast order import` or `unimport` blocked \(Self.brief(.texts(unkept)))")
         }
         let others = edits.filter { [.allotmentChanged, .queueChanged].contains($0.type) }
             .filter { edit in
@@ -74,21 +79,18 @@ struct RestoredEvent {
             }
         differences += Set(others).sorted().map { "\($0) was changed" }
         guard !differences.isEmpty else { return nil }
-        return Finding(
+        var finding = Finding(
             .eventChanged,
             "After the backup, \(differences.joined(separator: "; ")). Repeat that, unless it is "
                 + "your mistake, and run the repair again.", event: state.id)
+        finding.seats = unkept
+        return finding
     }
 
-    private func differences(
-        _ wanted: [String: SeatBlock], _ hall: HallSeats, _ awaited: Set<String>
-    ) -> [String] {
+    private func differences(_ wanted: [String: SeatBlock], _ hall: HallSeats) -> [String] {
         // The map doesn't show that a guest's seat is taken out.
-        let logged = SeatBlock.lastOfOrganizer(in: SeatBlock.requests(in: log))
+        let logged = SeatBlock.last(in: SeatBlock.requests(in: log))
         var seats: [String: [String]] = [:]
-        for seat in awaited where hall.states[seat] == .available {
-            seats["blocked, and waited for `holdfast order import`", default: []].append(seat)
-        }
         for (seat, block) in wanted {
             let verb: String? =
                 switch hall.states[seat] {

@@ -28,10 +28,11 @@ struct ShopRecords {
             guard let order = change.order else {
                 if let event = change.event, change.type != .wishOffered {
                     edits[event, default: []].append(change)
-                    if SeatBlock(change.document) == .awaited {
-                        awaitedSeats[event, default: []].formUnion(change.document.seatIDs)
-                    } else {
-                        awaitedSeats[event]?.subtract(change.document.seatIDs)
+                    let request = change.document
+                    if SeatBlock(request) == .lifted {
+                        awaitedSeats[event]?.subtract(request.seatIDs)
+                    } else if request["until_booked"] != nil {
+                        awaitedSeats[event, default: []].formUnion(request.seatIDs)
                     }
                 }
                 continue
