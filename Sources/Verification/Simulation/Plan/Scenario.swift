@@ -292,6 +292,8 @@ package struct ClientLoad: Hashable, Sendable {
     /// Whether a manager takes seats out, adds some, and changes categories.
     var changesHalls = false
     var statesOrders = false
+    /// Whether seats are also blocked until their stated order is booked.
+    var awaitsSeats = false
     /// Whether an organizer gives single seats and runs their own prices.
     var pricesSeats = false
     var setsMinimums = false

@@ -20,7 +20,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
     case hostedCheckout, lateMoney, namedPayments, dashboard, seatPrices, lowestPrices
-    case hallChanges, seasons, statedOrders
+    case hallChanges, seasons, statedOrders, awaitedSeats
     case tornLog, limitedDoubt, monotonicJumps, unevenBoots, lateFrames, mixedClocks,
         tearsDuringSale
     case calls, disconnections, contractOnly
@@ -66,6 +66,8 @@ package enum Variant: String, CaseIterable, Sendable {
             [Remainders(2_304...2_559, modulo: 4_096), Remainders(1...3, modulo: 4)]
         case .statedOrders:
             [Remainders(2_560...3_071, modulo: 4_096), Remainders(1...3, modulo: 4)]
+        case .awaitedSeats:
+            [Remainders(2_560...2_815, modulo: 4_096), Remainders(1...3, modulo: 4)]
         case .seasons:
             [Remainders(2_048...3_071, modulo: 4_096), Remainders([10, 34, 58], modulo: 64)]
         case .tornLog: [Remainders([1], modulo: 16)]
@@ -156,6 +158,7 @@ extension Scenario {
         case .statedOrders:
             clientLoad.statesOrders = true
             openSalesOften()
+        case .awaitedSeats: clientLoad.awaitsSeats = true
         case .seasons: clientLoad.sellsSeasons = true
         case .tornLog: tearsLog = true
         case .limitedDoubt: limitsDoubt = true

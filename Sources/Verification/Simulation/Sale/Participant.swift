@@ -93,7 +93,7 @@ extension ClientLoad {
             ),
             // The audit of wishes knows only one hall.
             (changesHalls && !hasWishes, HallManager(PRNG(seed: mix64(seed ^ 0x4A11)))),
-            (statesOrders, Restorer(PRNG(seed: mix64(seed ^ 0x4E57)))),
+            (statesOrders, Restorer(PRNG(seed: mix64(seed ^ 0x4E57)), blocks: awaitsSeats)),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),
         ]

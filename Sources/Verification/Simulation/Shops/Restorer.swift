@@ -11,6 +11,8 @@ struct Restorer: Participant {
 
     private static let key = Requester(name: "admin", maySell: true, mayOrganize: true)
 
+    /// Whether they also block seats, and state payments of pay-later orders.
+    private let blocks: Bool
     private var random: PRNG
     private var inbox = Inbox()
     private var step = 0
@@ -18,7 +20,7 @@ struct Restorer: Participant {
     private var sent: [(event: EventID, orders: [StatedOrder])] = []
     private var lastBlocked: [Int] = []
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, blocks: Bool) { (self.random, self.blocks) = (random, blocks) }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         inbox.collect(from: cluster)
@@ -29,7 +31,7 @@ struct Restorer: Participant {
         let known = ids.compactMap { inventory.order($0) }.filter { $0.status == .confirmed }
         let order = known.isEmpty ? nil : known.suffix(6).pick(&random)
         let write: WriteOperation? =
-            switch random.next(below: 19) {
+            switch random.next(below: blocks ? 19 : 16) {
             case 0...2: book([lostOrder(at: sale.event)], at: sale.event)
             case 3: lostChain(at: sale.event)
             case 4, 5: order.map { book([reduced(facts(of: $0, inventory))], at: $0.eventID) }
@@ -39,7 +41,7 @@ struct Restorer: Participant {
             case 10: inbox.holds.last.map { lock($0) }
             case 11, 12: inbox.holds.last.map { completion(of: $0, inventory) }
             case 13: order.map { .cancelOrder($0.id, refundBits: newBits()) }
-            case 14...16: block(at: sale.event)
+            case 16...18: block(at: sale.event)
             default: order.map { correction(of: $0) }
             }
         if let write { inbox.expect(cluster.submit(.by(Self.key, write), by: &random)) }
@@ -103,7 +105,7 @@ struct Restorer: Participant {
             var payment = StatedOrder.Payment(
                 PaymentID(beside: order.id, bits: newBits()), amount: part)
             (payment.method, payment.reference) = ("cash", payment.id.text)
-            payment.isPayLater = random.next(below: 4) == 0
+            payment.isPayLater = blocks && random.next(below: 4) == 0
             order.payments.append(payment)
         }
     }
