@@ -20,8 +20,11 @@ struct SeatBlocks {
         let client = try OrganizerClient(arguments)
         let hall = try Self.hall(arguments, client)
         var seen: Set<String> = []
-        let seats = keys.flatMap { hall.seats(named: $0) ?? [$0] }.filter {
+        var seats = keys.flatMap { hall.seats(named: $0) ?? [$0] }.filter {
             seen.insert($0).inserted
+        }
+        if liftsOnlyWaits(arguments) {
+            seats = seats.filter(try client.awaitedSeats(at: arguments.positionals[0]).contains)
         }
         let includesTaken = allotment == nil && arguments.has("--include-taken")
         let (last, orders) = try send(seats, includesTaken: includesTaken, arguments, client)

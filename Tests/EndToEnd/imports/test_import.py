@@ -316,16 +316,19 @@ def test_the_repair_of_a_restore_brings_imported_orders_back(tmp_path: Path) -> 
 def test_a_lost_unimport_is_repaired_and_the_table_imported_again(tmp_path: Path) -> None:
     with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
         show, table = Show(cluster, tmp_path), numbered(range(1, 4))
-        show.load(table)
+        run(*show.command("event", "allot", show.id, "fans", "S-A-2", "--code", "c"))
+        show.load(numbered(range(1, 5)))
+        run(*show.command("order", "unimport", show.id, "4", "--yes"))
         run(HOLDFAST, "backup", cluster.url, "--to", tmp_path / "backup.tar",
             "--key-file", cluster.folder / "admin-key")
+        run(*show.command("event", "unblock", show.id, "*", "--until-booked"))
         run(*show.command("order", "unimport", show.id, "--yes"))
         (cluster.folder / "lost").write_text(json.dumps(cluster.ask("GET", "/changes?limit=1000")))
         restore_for_repair(cluster, tmp_path / "backup.tar")
-        _, (line,), _ = compare(cluster, "--changes", "lost", "--apply")
-        assert line["result"] == "event_changed"
         assert compare(cluster, "--changes", "lost", "--apply")[:2] == (0, [])
         assert show.letters().startswith("XXXA")
+        with refused("seats_unavailable"):
+            show.hold("S-A-2", allotment="fans", code="c")
         assert "booked 3 of 3" in show.load(table) and show.letters().startswith("BBBA")
 
 

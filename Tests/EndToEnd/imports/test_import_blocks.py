@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 from calls import refused
-from cluster import Cluster
-from commands import run
+from cluster import Cluster, wait_until
+from commands import released_program, run
 from imported_shows import Show, all_rows, seat_of
 
 TABLE = "Order,Seat,Section,Quantity,Amount\n" + "".join(
@@ -87,7 +87,7 @@ def test_an_unimport_that_has_only_blocked_is_forgotten(show: Show) -> None:
 def test_the_seats_of_another_unfinished_import_are_named(show: Show) -> None:
     assert show.crash(TABLE, after_writes=1)
     output = show.load(f"Order,Seats,Amount\n900,{seat_of(150)},1.00\n")
-    assert "122 seats of an unfinished or mistaken import" in output
+    assert "122 seats stay off sale" in output
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -106,7 +106,7 @@ def test_giving_up_as_advised_leaves_the_event_as_it_was(show: Show) -> None:
     before = show.state()[1:]
     assert show.crash(TABLE, after_writes=2)
     advice = re.search(r"run `holdfast (.*)`", unimport(show))
-    run(*show.command(*shlex.split(advice[1])))
+    assert "122 seats are no longer" in run(*show.command(*shlex.split(advice[1])))
     assert show.state()[1:] == before
 
 
@@ -140,3 +140,13 @@ def test_a_correction_is_finished_by_the_next_run(show: Show) -> None:
     assert show.crash(corrected, after_writes=1)
     show.load(corrected)
     assert show.letters()[4:6] == "AB"
+
+
+@pytest.mark.slow
+def test_an_import_of_the_last_release_is_given_up_as_advised(show: Show) -> None:
+    before = show.letters()
+    table = "Order,Seat,Amount\n" + "".join(f"{n},{seat_of(n)},5.00\n" for n in range(1, 31))
+    assert show.crash(table, 20, program=released_program())
+    for advice in re.findall(r"run `holdfast (.*)`", unimport(show)):
+        run(*show.command(*shlex.split(advice)))
+    wait_until(lambda: show.letters() == before, "the seats")

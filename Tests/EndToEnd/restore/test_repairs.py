@@ -239,10 +239,8 @@ def test_a_lost_lift_is_reported_although_its_seat_is_sold(shop):
     shop.back_up()
     shop.ask("POST", blocks, {"seat_ids": SEATS[:1], "blocked": False})
     shop.buy(SEATS[0])
-    shop.ask("POST", blocks, {"seat_ids": SEATS[1:2], "blocked": True, "until_booked": True})
     shop.store_webhooks()
     restore_for_repair(shop.cluster, shop.backup)
 
     _, (line,), _ = compare(shop.cluster, "--changes", "hooks", "--apply")
     assert f'["{SEATS[0]}"] were unblocked' in line["advice"]
-    assert f'`unimport` blocked ["{SEATS[1]}"]' in line["advice"]

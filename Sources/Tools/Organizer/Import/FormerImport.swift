@@ -37,6 +37,16 @@ struct FormerImport {
         keptSeats.formUnion(holds.flatMap(\.seats))
     }
 
+    /// What to do about the seats that it has taken off the public sale. Nil if there are none.
+    var advice: String? {
+        guard allotments.contains(where: { $0.name == Self.onSale && $0.closesAt == nil }) else {
+            return nil
+        }
+        return "an import of version 0.7.0 keeps seats off sale. Import its table again. If they "
+            + "aren't sold, run `holdfast event allot \(EventState(event).id) \(Self.onSale) "
+            + "--closes-at 2000-01-01T00:00Z --then public`"
+    }
+
     /// Releases its holds, and pauses the event again.
     func undoPreparations() throws {
         for hold in holds {

@@ -212,22 +212,18 @@ struct OrderImport {
         if options.sendsMail { try resendTickets(of: plan.imported) }
         try ImportBooking(plan, at: event, sendsMail: options.sendsMail, client).run()
         try former.handOver(plan.imported, to: table)
-        let unblock = { (seats: Set<String>) in
-            "holdfast event unblock \(shellLine(positionals: [event] + seats.sorted()))"
+        if case let left = plan.abandonedSeats.subtracting(sale.keptSeats), !left.isEmpty {
+            Self.report([Self.advice(aboutAwaited: left.count, at: event)])
         }
-        let left = plan.abandonedSeats.intersection(sale.keptSeats)
-        let awaited = plan.abandonedSeats.subtracting(left)
-        for (seats, advice) in [
-            (left, "`\(unblock(left))`, and repeat this import"),
-            (awaited, "`\(unblock(awaited)) --until-booked`"),
-        ] where !seats.isEmpty {
-            Self.report([
-                "\(seats.count) seats of an unfinished or mistaken import aren't in this table, "
-                    + "and stay off sale. Import their table again. If they aren't sold, run "
-                    + advice
-            ])
-        }
-        if left.isEmpty { try former.close() }
+        guard !plan.abandonedSeats.isDisjoint(with: sale.keptSeats), let advice = former.advice
+        else { return try former.close() }
+        Self.report([advice])
+    }
+
+    static func advice(aboutAwaited count: Int, at event: String) -> String {
+        "\(count == 1 ? "1 seat stays" : "\(count) seats stay") off sale until an import, or a "
+            + "restore's repair, books their orders. If nobody has paid for any of them, run "
+            + "`holdfast event unblock \(event) '*' --until-booked`"
     }
 
     /// Asks for the tickets of orders that an earlier run has booked without `--mail`.

@@ -63,15 +63,9 @@ enum OrderUnimport {
         }
         try former.undoPreparations()
         if case let awaited = try client.awaitedSeats(at: id), !awaited.isEmpty {
-            writeToStandardError(
-                "note: \(awaited.count) seats stay off sale until you import their orders. If you "
-                    + "won't, run `holdfast event unblock \(id) '*' --until-booked`\n")
+            OrderImport.report([OrderImport.advice(aboutAwaited: awaited.count, at: id)])
         }
-        if !former.keptSeats.isEmpty {
-            writeToStandardError(
-                "note: an unfinished import keeps \(former.keptSeats.count) seats off sale. If you "
-                    + "won't import them, run `holdfast event unblock \(id) SEAT…`\n")
-        }
+        if !former.keptSeats.isEmpty, let advice = former.advice { OrderImport.report([advice]) }
         guard arguments.form == .text else {
             return writeToStandardOutput(json: jsonBody { $0.field("orders", due.count) })
         }

@@ -93,9 +93,20 @@ final class Repair {
         var orders = OrderRepair(self, event: id)
         let result = try orders.run(seller: try seller(at: id))
         let hall = edits.contains { $0.type == .seatsBlocked } ? try client.hall(of: id) : nil
-        let changed = event.finding(about: edits, hall, awaited: shop.awaitedSeats[id] ?? [])
+        if options.applies, let hall { try repeatWaits(at: id, hall) }
+        let changed = event.finding(about: edits, hall)
         findings += [changed].compactMap(\.self) + result.findings
         restoredCount += result.restoredCount
+    }
+
+    /// The seats that an import has yet to book were paid for in another system.
+    private func repeatWaits(at id: String, _ hall: HallSeats) throws {
+        let waits = (shop.waits[id] ?? [:]).filter {
+            ![nil, .booked].contains(hall.states[$0.key])
+        }
+        try client.keepUntilBooked(
+            waits.filter(\.value).keys.sorted(), at: id, includingTaken: true)
+        try client.stopKeeping(waits.filter { !$0.value }.keys.sorted(), at: id)
     }
 
     /// Takes the seats of findings off sale, also those that somebody else has now.

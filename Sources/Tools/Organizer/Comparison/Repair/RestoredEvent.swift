@@ -49,10 +49,8 @@ struct RestoredEvent {
             headers: status == .paused ? Self.pauser.headers : [])
     }
 
-    /// - Parameters:
-    ///   - edits: the event's lost changes, oldest first.
-    ///   - awaited: the seats that a lost import had yet to book.
-    func finding(about edits: [Change], _ hall: HallSeats?, awaited: Set<String>) -> Finding? {
+    /// - Parameter edits: the event's lost changes, oldest first.
+    func finding(about edits: [Change], _ hall: HallSeats?) -> Finding? {
         guard let lost = edits.last?.document["event"] else { return nil }
         var differences = lost.members.filter {
             !Self.derivedFields.contains($0.key) && $0.value != document[$0.key] ?? .null
@@ -64,11 +62,6 @@ struct RestoredEvent {
             let blocks = edits.filter { $0.type == .seatsBlocked }.map(\.document)
             differences += self.differences(SeatBlock.last(in: blocks), hall)
         }
-        let unkept = awaited.filter { hall?.states[$0] == .available }.sorted()
-        if !unkept.isEmpty {
-            differences.append(
-                "`holdfast order import` or `unimport` blocked \(Self.brief(.texts(unkept)))")
-        }
         let others = edits.filter { [.allotmentChanged, .queueChanged].contains($0.type) }
             .filter { edit in
                 !log.contains {
@@ -79,12 +72,10 @@ struct RestoredEvent {
             }
         differences += Set(others).sorted().map { "\($0) was changed" }
         guard !differences.isEmpty else { return nil }
-        var finding = Finding(
+        return Finding(
             .eventChanged,
             "After the backup, \(differences.joined(separator: "; ")). Repeat that, unless it is "
                 + "your mistake, and run the repair again.", event: state.id)
-        finding.seats = unkept
-        return finding
     }
 
     private func differences(_ wanted: [String: SeatBlock], _ hall: HallSeats) -> [String] {

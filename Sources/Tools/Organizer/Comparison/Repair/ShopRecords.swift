@@ -8,8 +8,9 @@ struct ShopRecords {
     private(set) var orders: [String: [OrderRecord]] = [:]
     /// The changes of each event itself, oldest first.
     private(set) var edits: [String: [Change]] = [:]
-    /// By event, the seats that an import has blocked, and whose orders it hasn't booked since.
-    private(set) var awaitedSeats: [String: Set<String>] = [:]
+    /// By event and seat, whether an import's last word was to keep the seat until it is booked, or
+    /// to give it up. Seats that were booked or plainly unblocked since are left out.
+    private(set) var waits: [String: [String: Bool]] = [:]
     private(set) var erasedUsers: Set<String> = []
     /// The ids and references of all payments.
     private(set) var paymentNames: Set<String> = []
@@ -28,17 +29,16 @@ struct ShopRecords {
             guard let order = change.order else {
                 if let event = change.event, change.type != .wishOffered {
                     edits[event, default: []].append(change)
-                    let request = change.document
-                    if SeatBlock(request) == .lifted {
-                        awaitedSeats[event]?.subtract(request.seatIDs)
-                    } else if request["until_booked"] != nil {
-                        awaitedSeats[event, default: []].formUnion(request.seatIDs)
+                    let isBlocked = SeatBlock(change.document) != .lifted
+                    let isWait = change.document["until_booked"] != nil
+                    for seat in change.document.seatIDs where isWait || !isBlocked {
+                        waits[event, default: [:]][seat] = isWait ? isBlocked : nil
                     }
                 }
                 continue
             }
             if change.type == .orderConfirmed {
-                awaitedSeats[order.event]?.subtract(order.listedSeats)
+                for seat in order.listedSeats { waits[order.event]?[seat] = nil }
             }
             if byOrder[order.id] == nil { ids.append(order.id) }
             byOrder[order.id, default: []].append(change)
