@@ -44,7 +44,7 @@ struct FormerImport {
         }
         return "an import of version 0.7.0 keeps seats off sale. Import its table again. If they "
             + "aren't sold, run `holdfast event allot \(EventState(event).id) \(Self.onSale) "
-            + "--closes-at 2000-01-01T00:00Z --then public`"
+            + "--closes-at 2000-01-01T00:00Z --then public --yes`"
     }
 
     /// Releases its holds, and pauses the event again.
