@@ -35,9 +35,9 @@ def test_a_sold_row_is_taken_out_and_its_guest_is_moved_during_a_pause(page, the
     assert letters(theatre, show, "STALLS", "D") == "X" * 20
 
 
-def test_a_blocked_seat_that_was_booked_as_it_was_is_not_taken_out_by_a_visit(page, theatre):
+def test_an_imported_seat_is_not_taken_out_by_a_visit(page, theatre):
     show, seat = theatre.add_show(ticket_types=[]), "STALLS-D-1"
-    theatre.ask("POST", f"/events/{show}/blocks", seat_ids=[seat], blocked=True)
+    theatre.ask("POST", f"/events/{show}/blocks", seat_ids=[seat], blocked=True, until_booked=True)
     facts = {"user_id": "ida", "status": "confirmed", "seats": [{"seat_id": seat, "amount": 0}]}
     order = theatre.ask("POST", f"/events/{show}/orders", orders=[facts])["data"][0]
     theatre.open(page, f"show/{show}/presales")
