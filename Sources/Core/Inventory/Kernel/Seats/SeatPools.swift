@@ -77,7 +77,7 @@ struct SeatPools: Sendable {
 struct SeatPlace: Equatable {
     /// The organizer's choice.
     var pool: UInt8 = 0
-    /// Whether the seat is in the pool `awaited` for now.
+    /// Whether the seat is in the pool `awaited` until its order is booked.
     var isAwaited = false
 }
 
