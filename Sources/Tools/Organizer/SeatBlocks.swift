@@ -20,11 +20,12 @@ struct SeatBlocks {
         let client = try OrganizerClient(arguments)
         let hall = try Self.hall(arguments, client)
         var seen: Set<String> = []
-        var seats = keys.flatMap { hall.seats(named: $0) ?? [$0] }.filter {
+        let seats = keys.flatMap { hall.seats(named: $0) ?? [$0] }.filter {
             seen.insert($0).inserted
         }
+        var count = seats.count
         if liftsOnlyWaits(arguments) {
-            seats = seats.filter(try client.awaitedSeats(at: arguments.positionals[0]).contains)
+            count = try client.awaitedSeats(at: arguments.positionals[0]).intersection(seats).count
         }
         let includesTaken = allotment == nil && arguments.has("--include-taken")
         let (last, orders) = try send(seats, includesTaken: includesTaken, arguments, client)
@@ -36,7 +37,7 @@ struct SeatBlocks {
         let lifted = liftsOnlyWaits(arguments) ? "no longer blocked until booked" : "on sale"
         let state = allotment.map { "for \($0) only" } ?? (blocked ? "off sale" : lifted)
         writeToStandardOutput(
-            "\(seats.count == 1 ? "1 seat is" : "\(seats.count) seats are") \(state)\n")
+            "\(count == 1 ? "1 seat is" : "\(count) seats are") \(state)\n")
         guard blocked, !orders.isEmpty else { return }
         let progress = Progress()
         let rows = try client.inParallel(orders) { [seen] id, client -> [String?] in

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from calls import refused
 from cluster import Cluster, wait_until
-from commands import released_program, run
+from commands import attempt, released_program, run
 from imported_shows import Show, all_rows, seat_of
 
 TABLE = "Order,Seat,Section,Quantity,Amount\n" + "".join(
@@ -147,6 +147,11 @@ def test_an_import_of_the_last_release_is_given_up_as_advised(show: Show) -> Non
     before = show.letters()
     table = "Order,Seat,Amount\n" + "".join(f"{n},{seat_of(n)},5.00\n" for n in range(1, 31))
     assert show.crash(table, 20, program=released_program())
-    for advice in re.findall(r"run `holdfast (.*)`", unimport(show)):
+    for advice in re.findall(r"run `holdfast (.*?)`", unimport(show)):
         run(*show.command(*shlex.split(advice)))
     wait_until(lambda: show.letters() == before, "the seats")
+
+
+def test_a_mistyped_seat_is_refused_when_a_wait_is_lifted(show: Show) -> None:
+    done = attempt(*show.command("event", "unblock", show.id, "S-A-999", "--until-booked"))
+    assert done.returncode == 1 and "S-A-999" in done.stdout

@@ -44,7 +44,8 @@ struct FormerImport {
         }
         return "an import of version 0.7.0 keeps seats off sale. Import its table again. If they "
             + "aren't sold, run `holdfast event allot \(EventState(event).id) \(Self.onSale) "
-            + "--closes-at 2000-01-01T00:00Z --then public --yes`"
+            + "--closes-at 2000-01-01T00:00Z --then public --yes`. Seats that you had blocked or "
+            + "allotted stay in `\(Self.blocked)`, so allot them again"
     }
 
     /// Releases its holds, and pauses the event again.
