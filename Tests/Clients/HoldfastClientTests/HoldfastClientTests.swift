@@ -290,3 +290,10 @@ func anErrorNamesItsRequest(_ status: Int?) async throws {
             "http://a:1/reservations/hold%2F1",
         ])
 }
+
+@Test func aRowHasLabelsObjectsAndAisles() throws {
+    let json = #"{"id": "A", "seats": ["1", {"id": "2", "accessible": true}, null, {"id": "3"}]}"#
+    let row: SeatMap.Row = try decoded(Data(json.utf8))
+    #expect(row.seats.map { $0?.id } == ["1", "2", nil, "3"])
+    #expect(row.seats.map { $0?.accessible } == [false, true, nil, false])
+}

@@ -27,9 +27,14 @@ extension SeatMap {
 
         /// Decodes an object, or a bare label, which is how the API writes an ordinary seat.
         public init(from decoder: any Decoder) throws {
-            let fields = try? decoder.container(keyedBy: CodingKeys.self)
-            id = try fields?.decode(String.self, forKey: .id) ?? String(from: decoder)
-            accessible = try fields?.decodeIfPresent(Bool.self, forKey: .accessible) ?? false
+            // The label is tried first, because each failed attempt builds an error.
+            if let label = try? String(from: decoder) {
+                (id, accessible) = (label, false)
+                return
+            }
+            let fields = try decoder.container(keyedBy: CodingKeys.self)
+            id = try fields.decode(String.self, forKey: .id)
+            accessible = try fields.decodeIfPresent(Bool.self, forKey: .accessible) ?? false
         }
     }
 }
