@@ -124,8 +124,7 @@ class Comparison:
     def run_commands(self) -> None:
         for title, command in commands.SINGLE.items():
             with self.table.attempt(title):
-                times = [min(commands.time_ms(command, one) for _ in range(2))
-                         for one in self.sellers]
+                times = [self.command_ms(command, one) for one in self.sellers]
                 self.command_row(title, times, marks.STEP_NOISE_MS)
         for title, (command, count) in commands.WITH_LINES.items():
             with self.table.attempt(title):
@@ -137,8 +136,11 @@ class Comparison:
         mark = marks.of_time(times[0], times[1], noise_ms) if self.has_clock else ""
         self.table.row(title, [f"{ms:.1f} ms" for ms in times], mark)
 
+    def command_ms(self, command: commands.Command, seller: Seller, lines: int = 0) -> float:
+        return min(commands.time_ms(command, seller, lines) for _ in range(2))
+
     def line_ms(self, command: commands.Command, seller: Seller, lines: int) -> float:
-        few, many = (commands.time_ms(command, seller, count) for count in (1, 1 + lines))
+        few, many = (self.command_ms(command, seller, count) for count in (1, 1 + lines))
         return max(0, many - few) / lines
 
     def requests(self) -> None:
