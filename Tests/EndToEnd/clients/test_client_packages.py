@@ -121,7 +121,7 @@ def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
 
 
 def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(
-        node_project, hold_seats, run_guide):
+        cluster, node_project, hold_seats, run_guide):
     require("npm", "npm")
     # A copy, so that an earlier build's files can't stand in for those of this one.
     source = node_project / "source"
@@ -134,6 +134,14 @@ def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(
     (node_project / "shop.js").write_text(JAVASCRIPT_PROGRAM.replace("MODULE", "holdfast-client"))
     assert hold_seats("node", "shop.js") == "held"
     assert "pass 1\n" in run_guide(node_project, "js", ["shop.test.mjs"], "node", "--test")
+
+    page = (ROOT / "Sources/Documentation/Guides/Clients.md").read_text()
+    example = re.search("(?s)```typescript\n(.*?)```", page)[1]
+    (node_project / "sale.ts").write_text(
+        f'const apiKey = "{cluster.key}", eventId = "{cluster.demo_event}";\n'
+        + example.replace("127.0.0.1:810", f"127.0.0.1:{cluster.base_port // 10}"))
+    run(*TSC, "sale.ts", cwd=node_project)
+    assert run("node", "sale.js", cwd=node_project).startswith("confirmed [")
 
     # The misspelt field must be the only error: it shows that the types are found and enforced.
     program = TYPESCRIPT_PROGRAM.replace("MODULE", "holdfast-client")

@@ -20,6 +20,11 @@ def test_swift_does_a_shops_work_and_logs_a_warning(swift_programs, site):
     assert warning.startswith("Holdfast: POST /payments/{id}/disputes: ") and "above" in warning
 
 
+def test_the_guides_example_sells_a_seat(swift_programs, start_cluster):
+    cluster = start_cluster(node_count=1)
+    assert "confirmed" in run(swift_programs / "guide", cluster.url, cluster.demo_event)
+
+
 def test_the_released_swift_program_runs_on_the_current_client(swift_programs, site):
     output = run(swift_programs / "buyer", site.url, site.key, site.show(1), "S-A-1")
     # Its first address is dead, so the client logs retries on standard error.

@@ -1,20 +1,28 @@
 """Runs the examples of the API's pages and of the short guides. Longer guides have tests beside
 their subjects."""
 
+import base64
+import hmac
 import json
 import os
 import re
 import textwrap
 import time
 import uuid
+from datetime import UTC, datetime
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
 
 import jwt
 import pytest
 from calls import in_days, read
-from cluster import PATIENCE_SECONDS, ROOT
-from commands import PROGRAMS, run
+from cluster import PATIENCE_SECONDS, ROOT, Cluster, wait_until
+from commands import HOLDFAST, PROGRAMS, run, running
 from dev import DAY, dev_node
 from holdfast import Client
+from ports import free_port
+from standardwebhooks import Webhook
+from wire import Server, answer
 
 MANUAL = ROOT / "Sources/Documentation"
 
@@ -54,10 +62,10 @@ class Reader:
         key = None if "idempotency_key" in body else str(uuid.uuid4())
         return self.remember(self.admin.call(method, path, body, key=key).json)
 
-    def remember(self, answer):
-        self.variables |= {name.upper(): value for name, value in answer.items()
+    def remember(self, fields):
+        self.variables |= {name.upper(): value for name, value in fields.items()
                            if name.endswith("_id") and isinstance(value, str)}
-        return answer
+        return fields
 
     def hold(self, *seats):
         return self.send("POST", "/events/{EVENT_ID}/reservations", {
@@ -188,3 +196,106 @@ def test_a_token_of_another_library(cluster, monkeypatch):
     exec(program, names)
     hold = cluster.client(names["token"]).hold(cluster.demo_event, key="k", pick={"quantity": 1})
     assert hold["user_id"] == "customer-17"
+
+
+def test_the_first_sale_in_python(cluster, capsys):
+    program = blocks("Guides/Clients", "python")[0]
+    names = {"api_key": cluster.key, "event_id": cluster.demo_event}
+    exec(re.sub(r"http://127.0.0.1:810\d", cluster.url, program), names)
+    assert capsys.readouterr().out.startswith("confirmed [")
+
+
+def test_the_check_of_a_webhook():
+    secret, now = f"whsec_{base64.b64encode(bytes(32)).decode()}", datetime.now(UTC)
+    body = '{"type": "order.confirmed"}'
+    names = {"secret": secret, "raw_body": body.encode(), "headers": {
+        "webhook-id": "m-1", "webhook-timestamp": str(int(now.timestamp())),
+        "webhook-signature": Webhook(secret).sign("m-1", now, body)}}
+    [program] = blocks("Guides/Webhooks", "python")
+    exec(program, names)
+    assert names["message"] == {"type": "order.confirmed", "id": "m-1"}
+
+
+def test_tables_of_seats_and_prices(cluster, tmp_path):
+    def add(*words):
+        return run(HOLDFAST, *words, "--url", cluster.url, "--key-file",
+                   cluster.folder / "admin-key", cwd=tmp_path)
+
+    hall, prices = re.findall("(?s)```\n(Section,.*?)```",
+                              (MANUAL / "Reference/SeatingPlans.md").read_text())
+    (tmp_path / "hall.csv").write_text(hall)
+    (tmp_path / "prices.csv").write_text(prices)
+    venue = re.search(r"ven_\w+", add("venue", "add", "hall.csv", "--name", "Hall"))[0]
+    event = re.search(r"evt_\w+", add(
+        "event", "add", "--venue", venue, "--name", "Lear", "--starts", "2099-01-16T19:30Z",
+        "--currency", "EUR", "--prices", "prices.csv", "--price", "*=30"))[0]
+    seats = ["Stalls-A-4", "Stalls-A-5", "Stalls-C-21"]
+    assert cluster.client().hold(event, key="k", user_id="u-1", seat_ids=seats)["amount"] == 15000
+
+
+def test_limits_on_callers(tmp_path):
+    [settings] = blocks("Operations/Limits", "json")
+    with Cluster(tmp_path, 1, environment={"HOLDFAST_SETTINGS": settings.rstrip(",\n")}) as cluster:
+        url = f"{cluster.url}/events/{cluster.demo_event}/reservations"
+        with pytest.raises(HTTPError, match="429") as refusal:
+            for number in range(200):
+                body = {"client_reservation_id": f"k-{number}", "user_id": "u-1",
+                        "pick": {"quantity": 1}}
+                hold = Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"})
+                urlopen(hold, timeout=PATIENCE_SECONDS).close()
+        assert "q=100;w=300" in refusal.value.headers["RateLimit-Policy"]
+
+
+def test_a_trial_of_card_payments(tmp_path):
+    cluster, stand_in = Cluster(tmp_path / ".holdfast", 1), free_port()
+    script = blocks("Guides/CardPayments", "sh")[0]
+    for old, new in {
+        "scripts/build holdfast-stand-in\n": "", ".build/release": PROGRAMS, "8901": stand_in,
+        "10100": cluster.base_port + 2000,
+        "scripts/cluster up": f"{ROOT}/scripts/cluster up --dir .holdfast "
+                              + " ".join(cluster.options),
+    }.items():
+        assert old in script
+        script = script.replace(old, str(new))
+    with cluster.cleanup, running("bash", "-ec", f"{script}touch started; wait", cwd=tmp_path,
+                                  env=cluster.environment) as shell:
+        cluster.cleanup.callback(cluster.attempt, "down")
+        wait_until(lambda: shell.poll() or (tmp_path / "started").exists(), "the cluster")
+        assert shell.poll() is None
+        hold = cluster.client().hold(cluster.demo_event, key="k", user_id="u", pick={"quantity": 1})
+        order = cluster.client().buy(hold["hold_id"], key="k", payment_token="pm_card_visa")
+        assert (order["status"], order["payment"]["provider"]) == ("confirmed", "stripe")
+
+
+def test_a_payment_program_that_sends_the_protocols_examples(tmp_path):
+    def filled(example):
+        return json.loads(re.sub('"(pay|ref)_001g…"', lambda id: f'"{ids[id[1]]}"', example))
+
+    def serve(request, connection):
+        body = json.loads(request.body or "{}")
+        ids.update({id[:3]: id for name, id in body.items() if name in ("attempt_id", "refund_id")})
+        if request.path == "/v1/refunds":
+            connection.sendall(answer(200, filled(refund)))
+        elif request.path.startswith("/v1/payments"):
+            connection.sendall(answer(200, filled(payment)))
+
+    payment, refund, _, notice = blocks("Reference/PaymentProtocol", "json")
+    ids = {}
+    with Server(serve) as program, Cluster(tmp_path, 1) as cluster:
+        cluster.reconfigure(f"http://127.0.0.1:{cluster.base_port + 2000}", program.url)
+        shop = cluster.client()
+        hold = shop.hold(cluster.demo_event, key="k", user_id="u-1", seat_ids=["STALLS-A-3"])
+        order = shop.buy(hold["hold_id"], key="k", payment_token="tok")
+        assert order["status"] == "confirmed"
+
+        body, now = json.dumps(filled(notice)), int(time.time())
+        secret = (tmp_path / "webhook-secret").read_bytes().strip()
+        signature = hmac.new(secret, f"{now}.{body}".encode(), "sha256").hexdigest()
+        headers = {"Content-Type": "application/json",
+                   "Stripe-Signature": f"t={now},v1={signature}"}
+        url = f"{cluster.url}/payments/webhooks/{order['payment']['provider']}"
+        with urlopen(Request(url, body.encode(), headers), timeout=PATIENCE_SECONDS) as taken:
+            assert taken.status == 200
+
+        cluster.ask("POST", f"/orders/{order['order_id']}/cancel", {})
+        wait_until(lambda: shop.order(order["order_id"])["refunded"] == 4500, "the refund")

@@ -7,6 +7,7 @@ import textwrap
 import pytest
 from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
+from ports import free_port
 
 PAGES = sorted([ROOT / "README.md", *ROOT.glob("Sources/**/*.md"), *ROOT.glob("cluster-*/**/*.md")])
 
@@ -26,6 +27,28 @@ def test_examples_compile(language, compiler):
     for block in blocks(language):
         done = attempt(*compiler, input=block)
         assert done.returncode == 0, block + done.stdout
+
+
+def test_nginx_accepts_its_example(tmp_path):
+    [line] = blocks("nginx")
+    (config := tmp_path / "nginx.conf").write_text(
+        f"pid {tmp_path}/pid; events {{}} http {{ access_log off; "
+        f"server {{ listen 127.0.0.1:{free_port()}; {line} }} }}")
+    run(require("nginx", "nginx"), "-t", "-e", tmp_path / "log", "-c", config)
+
+
+def test_haproxy_accepts_its_example(tmp_path):
+    [lines] = blocks("haproxy")
+    (config := tmp_path / "haproxy.cfg").write_text(
+        f"frontend edge\nmode http\nbind 127.0.0.1:{free_port()}\n{lines}")
+    run(require("haproxy", "haproxy"), "-c", "-f", config)
+
+
+def test_the_golden_script_is_the_beginning_of_a_real_one():
+    page = (ROOT / "Sources/Documentation/Contributing/GoldenScripts.md").read_text()
+    example = re.search("(?s)```\n(.+?)```", page)[1]
+    scripts = (ROOT / "Tests/Core/GoldenTests/Scripts").glob("*/*.txt")
+    assert any(example in script.read_text() for script in scripts)
 
 
 def test_commands_have_the_options_that_examples_give_them():
