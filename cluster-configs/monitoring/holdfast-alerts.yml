@@ -462,7 +462,7 @@ groups:
           description: >-
             If {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} lost its disks now,
             you would lose the sales of the last {{ $value | humanizeDuration }}.
-          runbook_url: '{{ $externalLabels.runbook }}/Backups.md#backups'
+          runbook_url: '{{ $externalLabels.runbook }}/Backups.md#if-it-falls-behind'
       - alert: HoldfastProblem
         expr: max by (job, group, code) (holdfast_problems) > 0
         for: 1m
@@ -486,7 +486,7 @@ groups:
           description: >-
             No node of {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} has sent one
             in the last 26 hours.
-          runbook_url: '{{ $externalLabels.runbook }}/Backups.md#backups'
+          runbook_url: '{{ $externalLabels.runbook }}/Backups.md#if-it-falls-behind'
 
   - name: holdfast-redundancy
     rules:
