@@ -171,7 +171,6 @@ def test_a_total_beside_the_header_is_no_column(header):
 
 
 @pytest.mark.parametrize(("value", "last_row", "expected"), [
-    # Version 0.3.0 read these without their keys, and 0.4.0 refused them.
     ("NULL", "M", "K-{1..2} L-{1..2} M-{1..2}"), ("#N/A", "M", "K-{1..2} L-{1..2} M-{1..2}"),
     ("None", "K", "14-K-{1..2} L-{1..2} 15-K-{1..2}"),
     ("\\N", "M", "14-K-{1..2} \\N-L-{1..2} 15-M-{1..2}"),

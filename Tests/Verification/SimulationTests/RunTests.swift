@@ -102,7 +102,7 @@ import Wire
         #expect(200...300 ~= report.served)
     }
 
-    /// Seed 2566: a fault that no operation had hit outlived its plan and killed the leader.
+    /// With this seed, no operation hits the fault. If it stayed, it would kill the leader later.
     @Test func aFaultThatHitsNothingEndsWithItsPlan() throws {
         var scenario = Scenario(seed: 2_566)
         scenario.plan = try FaultPlan(parsing: "at 10973 faildisk leader for 5603")
@@ -110,7 +110,6 @@ import Wire
         #expect(run.run().violations == [])
     }
 
-    /// Seed 813: an amendment that changes nothing is answered from the state.
     @Test func anAmendmentThatChangesNothingIsExplainedByTheState() {
         for seed in [438, 813, 1_981, 2_477] as [UInt64] {
             var run = SimulationRun(Scenario(seed: seed))
@@ -118,7 +117,7 @@ import Wire
         }
     }
 
-    /// Seed 1682: a client that asks during a leadership transfer is told to retry.
+    /// A client that asks during a leadership transfer is told to retry.
     @Test func aRunWaitsForAFinalLeadershipTransfer() {
         for node in 1...3 as ClosedRange<UInt16> {
             var scenario = Self.scenario(1)

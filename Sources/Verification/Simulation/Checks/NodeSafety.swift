@@ -132,7 +132,7 @@ package struct NodeSafety {
             violate(.electionSafety, "\(rival) and \(id) lead term \(term.rawValue)")
         }
         // By log matching, the last committed entry implies all earlier ones. A node that wins an
-        // earlier term late (seed 1226) needn't have what a later leader committed meanwhile.
+        // earlier term late needn't have what a later leader committed meanwhile.
         guard let last = committed.last, last.term <= term,
             process.term(at: last.index) != last.term
         else { return }
