@@ -30,7 +30,7 @@ const known = {
   mail_failing: ["program", "Problems"],
   webhooks_failing: ["program", "Problems"],
   webhooks_behind: ["program", "Problems"],
-  backup_stale: ["program", "Backups"],
+  backup_stale: ["program", "If it falls behind"],
   offsite_stale: ["program", "Carry it off site"],
   old_node_running: ["read", "Problems"],
   unbalanced: ["keep", "Money that does not balance"],
