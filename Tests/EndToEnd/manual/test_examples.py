@@ -20,6 +20,7 @@ from cluster import PATIENCE_SECONDS, ROOT, Cluster, wait_until
 from commands import HOLDFAST, PROGRAMS, run, running
 from dev import DAY, dev_node
 from holdfast import Client
+from metrics import gauge
 from ports import free_port
 from standardwebhooks import Webhook
 from wire import Server, answer
@@ -299,3 +300,4 @@ def test_a_payment_program_that_sends_the_protocols_examples(tmp_path):
 
         cluster.ask("POST", f"/orders/{order['order_id']}/cancel", {})
         wait_until(lambda: shop.order(order["order_id"])["refunded"] == 4500, "the refund")
+        assert gauge(cluster, cluster.url, "webhooks_unmatched_total") == 0

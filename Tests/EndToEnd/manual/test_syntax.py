@@ -31,8 +31,10 @@ def test_examples_compile(language, compiler):
 
 def test_nginx_accepts_its_example(tmp_path):
     [line] = blocks("nginx")
+    folders = "".join(f"{name}_temp_path {tmp_path}/temporary; "
+                      for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     (config := tmp_path / "nginx.conf").write_text(
-        f"pid {tmp_path}/pid; events {{}} http {{ access_log off; "
+        f"pid {tmp_path}/pid; events {{}} http {{ access_log off; {folders}"
         f"server {{ listen 127.0.0.1:{free_port()}; {line} }} }}")
     run(require("nginx", "nginx"), "-t", "-e", tmp_path / "log", "-c", config)
 
