@@ -11,9 +11,10 @@ const anchorOf = (title) => title.toLowerCase().replace(/[^\w\- ]/g, "").replace
 /** Links to other sections open them here. Links to other pages become plain text. */
 function inline(text) {
   const own = text.replace(/\]\(\w+\.md#/g, "](#").replace(/\[([^\]]*)\]\((?!#)[^)]*\)/g, "$1");
-  return own.split(/(\[[^\]]*\]\(#[^)]*\)|`[^`]+`|\*\*[^*]+\*\*)/).map((part) => {
+  return own.split(/(\[[^\]]*\]\(#[^)]*\)|`[^`]+`|\*\*[^*]+\*\*|\*[^*]+\*)/).map((part) => {
     if (part.startsWith("`")) return make("code", {}, part.slice(1, -1));
     if (part.startsWith("**")) return make("strong", {}, ...inline(part.slice(2, -2)));
+    if (part.startsWith("*")) return make("em", {}, part.slice(1, -1));
     const link = /^\[([^\]]*)\]\(#(.*)\)$/.exec(part);
     if (!link) return part;
     const onclick = () => showRunbook(link[2]);
