@@ -31,7 +31,7 @@ const known = {
   webhooks_failing: ["program", "Problems"],
   webhooks_behind: ["program", "Problems"],
   backup_stale: ["program", "If it falls behind"],
-  offsite_stale: ["program", "Carry it off site"],
+  offsite_stale: ["program", "If it falls behind"],
   old_node_running: ["read", "Problems"],
   unbalanced: ["keep", "Money that does not balance"],
   mismatch: ["keep", "Another amount at the provider"],
