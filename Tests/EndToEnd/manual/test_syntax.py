@@ -46,7 +46,7 @@ def test_haproxy_accepts_its_example(tmp_path):
     run(require("haproxy", "haproxy"), "-c", "-f", config)
 
 
-def test_the_golden_script_is_the_beginning_of_a_real_one():
+def test_the_golden_script_is_part_of_a_real_one():
     page = (ROOT / "Sources/Documentation/Contributing/GoldenScripts.md").read_text()
     example = re.search("(?s)```\n(.+?)```", page)[1]
     scripts = (ROOT / "Tests/Core/GoldenTests/Scripts").glob("*/*.txt")
